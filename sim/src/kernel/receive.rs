@@ -213,9 +213,7 @@ impl<P: Process> Simulation<P> {
             }
             return;
         }
-        // It says all that those say which still wait.
-        while half.acks.pop_back_if(|later| later.arrives >= at).is_some() {}
-        half.acks.push_back(Ack { leaves: self.now + delay, arrives: at, ack });
+        half.expect(Ack { leaves: self.now + delay, arrives: at, ack });
         if at > half.deadline {
             self.expect_timeout(conn, side);
         }

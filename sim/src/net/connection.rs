@@ -161,6 +161,15 @@ pub(crate) struct Half<M> {
     last_arrival: Instant,
 }
 
+/// Appends to a ring that mostly holds one item. An empty one begins at the front again, or it would drag all its memory through the cache.
+#[inline]
+fn push_back<T>(ring: &mut VecDeque<T>, item: T) {
+    if ring.is_empty() {
+        ring.clear();
+    }
+    ring.push_back(item);
+}
+
 impl<M> Half<M> {
     pub(crate) fn new() -> Self {
         Self {
@@ -192,7 +201,13 @@ impl<M> Half<M> {
     /// Appends to the stream.
     pub(crate) fn append(&mut self, body: Body<M>, bytes: u32) {
         let (sent_at, retransmitted, arrived) = (Instant::ZERO, false, false);
-        self.segments.push_back(Segment { body, bytes, sent_at, retransmitted, arrived });
+        push_back(&mut self.segments, Segment { body, bytes, sent_at, retransmitted, arrived });
+    }
+
+    /// Notes an ACK that is no event. It says all that those say which would arrive after it.
+    pub(crate) fn expect(&mut self, ack: Ack) {
+        while self.acks.pop_back_if(|later| later.arrives >= ack.arrives).is_some() {}
+        push_back(&mut self.acks, ack);
     }
 
     /// One past the last segment appended.

@@ -3,8 +3,44 @@
 
 use triomphe::Arc;
 
-/// Numbers with their values, in order.
-type Page<T> = Vec<(u64, T)>;
+use crate::sorted_set;
+
+/// Numbers in order, and their values. They lie apart, so that a search touches no value: most are cold memory.
+#[derive(Clone, Debug)]
+struct Page<T> {
+    /// As many count as there are values.
+    numbers: [u64; PAGE],
+    values: Vec<T>,
+}
+
+impl<T: Copy + Default> Page<T> {
+    /// A page with one number, and with memory for `room` values.
+    fn of(number: u64, room: usize) -> Self {
+        let mut values = Vec::with_capacity(room);
+        values.push(T::default());
+        Self { numbers: [number; PAGE], values }
+    }
+
+    /// Where a number stands, or else where it belongs.
+    fn place(&self, number: u64) -> Result<usize, usize> {
+        sorted_set::place(&self.numbers[..self.values.len()], number, |number| *number)
+    }
+
+    fn insert(&mut self, index: usize, number: u64) {
+        if index < self.values.len() {
+            self.numbers.copy_within(index..self.values.len(), index + 1);
+        }
+        self.numbers[index] = number;
+        self.values.insert(index, T::default());
+    }
+
+    fn split_off(&mut self, index: usize) -> Self {
+        let mut rest = Self { numbers: self.numbers, values: Vec::with_capacity(PAGE) };
+        rest.numbers.copy_within(index.., 0);
+        rest.values.extend(self.values.drain(index..));
+        rest
+    }
+}
 
 /// A table whose clones share all pages but those written afterwards. Numbers come from a few counters, and a new one is
 /// mostly the largest of its counter so far.
@@ -29,21 +65,21 @@ impl<T: Copy + Default> Sparse<T> {
         let at = self.page_for(number, self.recent[counter] as usize);
         let (at, index) = match self.pages.get(at) {
             None => {
-                self.pages.push((number, Arc::new(vec![(number, T::default())])));
+                self.pages.push((number, Arc::new(Page::of(number, 1))));
                 (0, 0)
             }
-            Some((_, page)) => match search(page, number) {
+            Some((_, page)) => match page.place(number) {
                 Ok(index) => (at, index),
                 Err(index) => self.insert(at, index, number),
             },
         };
         self.recent[counter] = at as u32;
-        &mut Arc::make_mut(&mut self.pages[at].1)[index].1
+        &mut Arc::make_mut(&mut self.pages[at].1).values[index]
     }
 
     /// Every number that was written with its value, in order.
     pub(in crate::laws) fn iter(&self) -> impl Iterator<Item = (u64, &T)> {
-        self.pages.iter().flat_map(|(_, page)| page.iter().map(|(number, value)| (*number, value)))
+        self.pages.iter().flat_map(|(_, page)| page.numbers.iter().copied().zip(&page.values))
     }
 
     /// The last page that begins at the number or before it, or else the first one; `likely` is looked at before all others.
@@ -57,38 +93,26 @@ impl<T: Copy + Default> Sparse<T> {
 
     /// Puts a number into a page, or behind what lies before it in a full one. Returns its place.
     fn insert(&mut self, at: usize, index: usize, number: u64) -> (usize, usize) {
-        let (first, page) = &mut self.pages[at];
-        let page = Arc::make_mut(page);
-        let mut rest = if page.len() == PAGE { page.split_off(index) } else { Vec::new() };
-        if page.len() == PAGE {
-            self.pages.insert(at + 1, (number, Arc::new(vec![(number, T::default())])));
+        if index == PAGE {
+            // A counter that has filled one page fills the next.
+            self.pages.insert(at + 1, (number, Arc::new(Page::of(number, PAGE))));
             return (at + 1, 0);
         }
-        page.insert(index, (number, T::default()));
-        *first = (*first).min(number);
+        let (first, page) = &mut self.pages[at];
+        let page = Arc::make_mut(page);
         // What lies behind belongs to another counter, so that this one has room to grow.
-        if !rest.is_empty() {
-            rest.reserve_exact(PAGE - rest.len());
-            self.pages.insert(at + 1, (rest[0].0, Arc::new(rest)));
+        let rest = (page.values.len() == PAGE).then(|| page.split_off(index));
+        page.insert(index, number);
+        *first = (*first).min(number);
+        if let Some(rest) = rest {
+            self.pages.insert(at + 1, (rest.numbers[0], Arc::new(rest)));
         }
         (at, index)
     }
 }
 
-/// Nearly always one of the last numbers is wanted, and the middle of a page is cold memory.
-fn search<T>(page: &[(u64, T)], number: u64) -> Result<usize, usize> {
-    let tail = page.len().saturating_sub(TAIL);
-    match page[tail..].iter().rposition(|(other, _)| *other <= number) {
-        Some(index) if page[tail + index].0 == number => Ok(tail + index),
-        Some(index) => Err(tail + index + 1),
-        None => page[..tail].binary_search_by_key(&number, |(other, _)| *other),
-    }
-}
-
 /// Counters whose last pages are remembered.
 const COUNTERS: usize = 8;
-/// Values at the end of a page that are looked at first.
-const TAIL: usize = 4;
 /// Values of a page: what the first write after a clone copies.
 const PAGE: usize = 16;
 

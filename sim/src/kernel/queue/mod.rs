@@ -113,9 +113,16 @@ impl Order {
         }
     }
 
+    /// The wheel's way is inlined, so that a key stays in registers; the code of the others stays out of the event loop.
+    #[inline]
     fn push(&mut self, key: Key) {
+        if let Self::Wheel(wheel) = self { wheel.push(key.at, key.sequence, key.slot) } else { self.push_any(key) }
+    }
+
+    #[inline(never)]
+    fn push_any(&mut self, key: Key) {
         match self {
-            Self::Wheel(wheel) => wheel.push(key),
+            Self::Wheel(wheel) => wheel.push(key.at, key.sequence, key.slot),
             Self::BinaryHeap(heap) => heap.push(key),
             Self::QuaternaryHeap(heap) => heap.push(key),
             Self::RadixHeap(heap) => heap.push(key),
@@ -175,19 +182,20 @@ impl<E> Queue<E> {
     }
 
     /// Puts an event in. It comes behind all others of the same moment. `at` must not lie before an event that was taken out.
+    #[inline(always)]
     pub fn push(&mut self, at: Instant, event: E) -> Ticket {
         self.sequence += 1;
         let sequence = self.sequence;
-        let entry = Entry { sequence, event: Some(event) };
-        let slot = if let Some(slot) = self.free.pop() {
-            self.entries[slot as usize] = entry;
-            slot
-        } else {
-            self.entries.push(entry);
-            (self.entries.len() - 1) as u32
-        };
+        let slot = self.free.pop().unwrap_or_else(|| self.new_slot());
+        self.entries[slot as usize] = Entry { sequence, event: Some(event) };
         self.order.push(Key { at, sequence, slot });
         Ticket { slot, sequence }
+    }
+
+    #[cold]
+    fn new_slot(&mut self) -> u32 {
+        self.entries.push(Entry { sequence: 0, event: None });
+        (self.entries.len() - 1) as u32
     }
 
     /// Takes an event out before its time. Returns whether it was still there.
@@ -209,13 +217,16 @@ impl<E> Queue<E> {
     }
 
     /// The next event if it is due at `limit`.
+    #[inline]
     pub fn pop_until(&mut self, limit: Instant) -> Option<(Instant, E)> {
-        let key = self.next_key(limit)?;
+        let key =
+            if let Order::Wheel(wheel) = &mut self.order { wheel.pop_until(limit)? } else { self.next_key(limit)? };
         let event = self.entries[key.slot as usize].event.take().expect("a key that is handed out has its event");
         self.free.push(key.slot);
         Some((key.at, event))
     }
 
+    #[inline(never)]
     fn next_key(&mut self, limit: Instant) -> Option<Key> {
         let entries = &self.entries;
         let is_live = |key: Key| is_live(entries, key);

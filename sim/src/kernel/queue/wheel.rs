@@ -13,6 +13,8 @@ const LEVEL_BITS: u32 = 6;
 const SLOTS: usize = 1 << LEVEL_BITS;
 /// Enough for every moment that there is.
 const LEVELS: usize = (u64::BITS - TICK_BITS).div_ceil(LEVEL_BITS) as usize;
+/// So many sorted keys are few.
+const FEW: usize = 8;
 /// Instead of a slot: the key is among the sorted ones.
 const NEAR: u32 = u32::MAX;
 /// Instead of a link: there is none.
@@ -51,20 +53,34 @@ impl Default for Wheel {
 }
 
 impl Wheel {
-    pub(super) fn push(&mut self, key: Key) {
-        let slot = key.slot as usize;
+    pub(super) fn push(&mut self, at: Instant, sequence: u64, slot: u32) {
+        let key = Key { at, sequence, slot };
+        let slot = slot as usize;
         if slot >= self.links.len() {
             let unused = Link { at: key.at, sequence: 0, next: END, previous: END, home: NEAR };
             self.links.resize(slot + 1, unused);
         }
         let tick = key.at.as_ns() >> TICK_BITS;
         if tick <= self.tick {
-            let place = self.near.partition_point(|other| *other > key);
-            self.near.insert(place, key);
+            self.insert_near(key);
             self.links[slot] = Link { at: key.at, sequence: key.sequence, next: END, previous: END, home: NEAR };
         } else {
             self.link(key, tick);
         }
+    }
+
+    /// Puts a key among the sorted ones. A few are moved one by one, which costs less than a search and a call to move them.
+    fn insert_near(&mut self, key: Key) {
+        let mut place = self.near.len();
+        if place > FEW {
+            return self.near.insert(self.near.partition_point(|other| *other > key), key);
+        }
+        self.near.push(key);
+        while place > 0 && self.near[place - 1] < key {
+            self.near[place] = self.near[place - 1];
+            place -= 1;
+        }
+        self.near[place] = key;
     }
 
     /// Puts a key of a later tick into its slot: that of the highest digit in which the two ticks differ.
@@ -102,6 +118,7 @@ impl Wheel {
         }
     }
 
+    #[inline]
     pub(super) fn pop_until(&mut self, limit: Instant) -> Option<Key> {
         while self.near.is_empty() {
             if !self.turn(limit.as_ns() >> TICK_BITS) {
