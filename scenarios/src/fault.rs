@@ -96,6 +96,13 @@ impl Route {
         Self { from: vec![from], to: vec![to], both_ways: false, ports: Ports::default() }
     }
 
+    /// Whether it is known before a run that both ends are one host.
+    pub(crate) fn joins_nobody(&self, scenario: &Scenario, deployment: &Deployment) -> bool {
+        let by_role = |place: &Place| matches!(place, Place::Host(host) if host.fixed(deployment).is_none());
+        let fixed = !self.from.iter().chain(&self.to).any(by_role);
+        fixed && self.pairs(scenario, |host| host.fixed(deployment)).is_empty()
+    }
+
     /// The directed pairs of hosts that the route stands for, in ascending order, without pairs of a host with itself.
     /// `resolve` answers for selectors by role.
     pub fn pairs(

@@ -208,8 +208,5 @@ pub(super) fn list(node: Option<&Node>) -> Vec<&str> {
 
 /// The items of a list.
 pub(super) fn items(node: Option<&Node>) -> &[Node] {
-    match node.map(|node| &node.value) {
-        Some(Value::List(nodes)) => nodes,
-        _ => &[],
-    }
+    node.map_or(&[], Node::items)
 }

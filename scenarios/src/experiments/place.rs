@@ -1,6 +1,6 @@
 //! An experiment on a cluster: a scenario, and what became of each line.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use models::time::Span;
 
@@ -56,11 +56,18 @@ pub fn onto(experiment: &Experiment, scenario: &Scenario, given: &Given) -> Resu
     let end = ends.chain(looks).max().unwrap_or_default().max(scenario.phases.faults).max(experiment.lasts);
     let hits = both_ways(&experiment.hits);
     let (mut faults, mut questions): (Vec<(&Hit, Planned)>, Vec<_>) = Default::default();
-    // Lines that hit somebody who is left out.
-    let mut idle = BTreeSet::new();
+    // Lines that come to nothing, and why.
+    let mut idle = BTreeMap::new();
+    let deployment = scenario.deployment();
+    let is_within_a_host = |planned: &Planned| {
+        planned.choice.is_none() && planned.fault.route().is_some_and(|route| route.joins_nobody(scenario, &deployment))
+    };
     for hit in &hits {
         match planned(hit, &cast, end) {
-            Ok(planned) if planned.is_empty() => drop(idle.insert((hit.line, hit.words.as_str()))),
+            Ok(planned) if planned.iter().all(is_within_a_host) => {
+                let why = if planned.is_empty() { "it hits nobody" } else { "both ends are one machine" };
+                idle.insert((hit.line, hit.words.as_str()), why);
+            }
             Ok(planned) => faults.extend(planned.into_iter().map(|planned| (hit, planned))),
             Err(question) if questions.iter().any(|(_, other)| *other == question) => {}
             Err(question) => questions.push((hit.line, question)),
@@ -95,8 +102,10 @@ pub fn onto(experiment: &Experiment, scenario: &Scenario, given: &Given) -> Resu
     let line = |step: &Step| {
         let place = (step.line, step.words.as_str());
         let own = own.get(&place).map(Vec::as_slice).unwrap_or_default();
-        if own.is_empty() && idle.contains(&place) {
-            let text = format!("not taken: {} (it hits nobody in this cluster)", step.words);
+        if own.is_empty()
+            && let Some(why) = idle.get(&place)
+        {
+            let text = format!("not taken: {} ({why} in this cluster)", step.words);
             return Some(Line { line: step.line, text, is_taken: false });
         }
         told(step, own, &scenario)

@@ -1,7 +1,7 @@
 //! YAML as a tree in which everything has a position. Scalars stay text: what they mean is for the field to say.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use saphyr_parser::{Event, Parser, Span};
 
@@ -83,6 +83,11 @@ impl Node {
         if let Value::Map(entries) = &self.value { entries } else { &[] }
     }
 
+    /// The items of a list; none if it is none.
+    pub fn items(&self) -> &[Node] {
+        if let Value::List(items) = &self.value { items } else { &[] }
+    }
+
     /// What a map holds under a key.
     pub fn get(&self, name: &str) -> Option<&Self> {
         self.entries().iter().find(|(key, _)| key.name == name).map(|(_, node)| node)
@@ -130,9 +135,25 @@ pub(super) fn read(text: &str, what: &str) -> Result<Node, SyntaxError> {
     documents.into_iter().next().ok_or_else(missing)
 }
 
-/// Reads all documents of `text`.
+/// Reads all documents of a file of another tool. Of a key that stands twice the last one counts, as for those of them that allow it.
 pub(crate) fn documents(text: &str) -> Result<Vec<Node>, SyntaxError> {
-    Ok(build(text)?.documents)
+    let mut documents = build(text)?.documents;
+    documents.iter_mut().for_each(keep_last_keys);
+    Ok(documents)
+}
+
+fn keep_last_keys(node: &mut Node) {
+    match &mut node.value {
+        Value::Scalar(_) => {}
+        Value::List(items) => items.iter_mut().for_each(keep_last_keys),
+        Value::Map(entries) => {
+            let mut seen = BTreeSet::new();
+            entries.reverse();
+            entries.retain(|(key, _)| seen.insert(key.name.clone()));
+            entries.reverse();
+            entries.iter_mut().for_each(|(_, node)| keep_last_keys(node));
+        }
+    }
 }
 
 fn build(text: &str) -> Result<Builder, SyntaxError> {

@@ -10,7 +10,7 @@ use scenarios::yaml::name;
 use scenarios::{Scenario, import};
 
 use super::cluster::{ClusterArgs, expand};
-use super::{Exit, Failure, chart, input, output, scripts};
+use super::{Exit, Failure, chart, input, output, plan, scripts};
 use crate::base;
 use crate::report::command::command;
 
@@ -273,7 +273,7 @@ pub(super) fn place(name: &str, file: &File, cluster: &ClusterArgs, others: &[St
     let mut scenario = placed.scenario;
     name.clone_into(&mut scenario.name);
     // What cannot be read back is said now, not when somebody runs the file.
-    Scenario::parse(&file.name, &scenario.to_yaml()).map_err(|errors| input::list(&errors))?;
+    plan::read_back(&scenario, &format!("{}: it does not fit this cluster", file.name))?;
     if scenario.faults.is_empty() {
         remarks.push(format!("{}: nothing in it does anything to this cluster", file.name));
         return Err(Failure::Input(remarks.join("\n")));

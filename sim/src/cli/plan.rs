@@ -90,14 +90,19 @@ pub(super) fn change(scenario: &mut Scenario, changes: &Changes) -> Result<(), F
     }
     *scenario = scenario.try_in_each_cluster(|scenario| change_cluster(scenario, changes))?;
     // What was changed has to fit the rest, exactly as if the file had said so.
-    let text = scenario.to_yaml();
-    *scenario = Scenario::parse("", &text).map_err(|errors| {
-        // Lines and columns would be those of a file that nobody has.
-        let said =
-            |error: &ScenarioError| format!("the flags do not fit the scenario: {}: {}", error.field, error.message);
-        super::input::list(&errors.iter().map(said).collect::<Vec<_>>())
-    })?;
+    *scenario = read_back(scenario, "the flags do not fit the scenario")?;
     Ok(())
+}
+
+/// A scenario that was put together here, checked as a file is.
+///
+/// # Errors
+/// What is wrong with it, each behind `context`. Lines and columns would be those of a file that nobody has.
+pub(super) fn read_back(scenario: &Scenario, context: &str) -> Result<Scenario, Failure> {
+    Scenario::parse("", &scenario.to_yaml()).map_err(|errors| {
+        let said = |error: &ScenarioError| format!("{context}: {}: {}", error.field, error.message);
+        input::list(&errors.iter().map(said).collect::<Vec<_>>())
+    })
 }
 
 /// What the flags change of each cluster.

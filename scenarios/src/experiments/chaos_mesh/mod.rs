@@ -3,6 +3,7 @@
 //! [`object`] reads a document, [`flow`] what runs others: schedules and workflows. What each kind of chaos means stands in a file of
 //! its own: [`network`], [`pod`], [`disk`], [`physical`].
 
+mod branches;
 mod disk;
 mod flow;
 mod network;
@@ -32,11 +33,20 @@ pub(super) fn is_mine(text: &str) -> bool {
 }
 
 /// When something runs.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 struct When {
     at: Span,
     /// How long, if something outside decides it: the deadline of a workflow's node.
     length: Option<Span>,
+    /// When it ends at the latest: the deadlines of the nodes above it (`DeadlineReconciler`).
+    limit: Option<Span>,
+}
+
+impl When {
+    /// `end`, or the limit if that comes first; `None` is never.
+    fn limited(self, end: Option<Span>) -> Option<Span> {
+        end.into_iter().chain(self.limit).min()
+    }
 }
 
 /// Why nothing comes of it.
@@ -79,18 +89,19 @@ pub(super) fn object(source: &mut Source<'_>, document: &Node) {
     }
     let at = document.get("kind").map_or(document.at, |kind| kind.at);
     match kind {
-        "Schedule" => flow::schedule(source, spec, at),
-        "Workflow" => flow::workflow(source, spec),
+        "Schedule" => drop(flow::schedule(source, spec, at, None)),
+        "Workflow" => flow::workflow(source, spec, Span::ZERO),
+        "StatusCheck" => source.step(at, kind, Verdict::Refused(flow::NO_HTTP.to_owned())),
         // They say what there is, and do nothing.
-        "StatusCheck" | "PhysicalMachine" | "RemoteCluster" | "PodNetworkChaos" => {
+        "PhysicalMachine" | "RemoteCluster" | "PodNetworkChaos" => {
             source.step(at, kind, Verdict::Aside);
         }
         kind => {
-            let run = |source: &mut Source<'_>, round| chaos(source, kind, spec, at, When { at: round, length: None });
+            let run = |source: &mut Source<'_>, when| chaos(source, kind, spec, at, when);
             // Objects of Chaos Mesh 1 say themselves when they run.
             match spec.get("scheduler").and_then(|scheduler| scheduler.text("cron")) {
-                Some(cron) => flow::rounds(source, cron, at, run),
-                None => run(source, Span::ZERO),
+                Some(cron) => drop(flow::rounds(source, cron, at, When::default(), false, run)),
+                None => run(source, When::default()),
             }
         }
     }
@@ -205,12 +216,14 @@ fn chaos(source: &mut Source<'_>, kind: &str, spec: &Node, at: crate::yaml::node
         let place = spec.get("duration").map_or(at, |node| node.at);
         source.warn(place, format!("`duration` has no effect here: `{action}` happens once"));
     }
-    if deed.length.is_none() && duration.is_none() && when.length.is_none() {
+    if deed.length.is_none() && duration.is_none() && when.limited(when.length).is_none() {
         source.warn(at, "without `duration` it lasts until somebody deletes the object");
     }
     let length = deed.length.or(when.length).or(duration);
     for Effect { fault, whom, toward } in deed.effects {
         let until = length.map(|length| when.at + length);
+        // What happens once cannot be taken back.
+        let until = if deed.length.is_some() { until } else { when.limited(until) };
         source.hits.push(Hit { line: at.line, words: String::new(), at: when.at, until, fault, whom, toward });
     }
     let verdict = match deed.differences.is_empty() {

@@ -148,3 +148,58 @@ fn a_star_is_every_name() {
     assert_eq!(names(text), [""; 0]);
     assert_eq!(names(&text.replace("'*'", "'kafka-1.*'")), ["kafka-1"]);
 }
+
+/// A workflow that begins with `top`, and has the templates `short` (20 s) and `long` (5 min) besides.
+fn workflow(top: &str) -> String {
+    let cut = |name, deadline| {
+        format!("  - {{name: {name}, templateType: NetworkChaos, deadline: {deadline}, networkChaos: {{{CUT}}}}}\n")
+    };
+    let templates = format!("  - {{name: top, {top}}}\n{}{}", cut("short", "20s"), cut("long", "5m"));
+    object("Workflow", &format!("  entry: top\n  templates:\n{templates}"))
+}
+
+const CUT: &str = "action: partition, mode: all, selector: {labelSelectors: {app: kafka}}";
+
+/// From when to when each fault lasts.
+fn times(text: &str) -> String {
+    schedule(text).iter().filter_map(|fault| fault.split(' ').next()).collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn a_deadline_ends_all_that_runs_below_it() {
+    assert_eq!(times(&workflow("templateType: Parallel, deadline: 1m, children: [long]")), "0s..1m");
+    let serial = workflow("templateType: Serial, deadline: 1m, children: [long, short]");
+    assert_eq!(times(&serial), "0s..1m");
+    assert!(errors(&file(&serial), Severity::Warning)[0].1.starts_with("`short` never runs"));
+    let every = format!("{{schedule: '@every 10s', type: NetworkChaos, networkChaos: {{duration: 4s, {CUT}}}}}");
+    let repeated = workflow(&format!("templateType: Schedule, deadline: 32s, schedule: {every}"));
+    assert_eq!(times(&repeated), "0s..4s 10s..14s 20s..24s 30s..32s");
+}
+
+#[test]
+fn rounds_of_a_schedule_overlap_only_where_that_is_allowed() {
+    let spec = format!("  schedule: '@every 10s'\n  type: NetworkChaos\n  networkChaos: {{duration: 15s, {CUT}}}\n");
+    assert_eq!(times(&object("Schedule", &spec)), "0s..15s 15s..30s 30s..45s");
+    assert_eq!(times(&object("Schedule", &format!("{spec}  concurrencyPolicy: Allow\n"))), "0s..15s 10s..25s 20s..35s");
+}
+
+#[test]
+fn a_task_goes_on_with_the_branches_that_hold() {
+    for (command, long, short) in [
+        ("[probe]", "exitCode != 0", "exitCode == 0"),
+        ("[probe]", "exitCode > 0 && stdout == 'x'", ""),
+        ("[echo, b]", "stdout == 'a'", "exitCode == 1 || stdout == 'b'"),
+        ("[probe]", "stdout == 'a'", "stdout == 'b'"),
+    ] {
+        let branches = format!("[{{target: short, expression: {short:?}}}, {{target: long, expression: {long:?}}}]");
+        let task =
+            format!("templateType: Task, task: {{container: {{command: {command}}}}}, conditionalBranches: {branches}");
+        assert_eq!(times(&workflow(&task)), "10s..30s", "{branches}");
+    }
+}
+
+#[test]
+fn a_continuous_status_check_takes_its_time() {
+    let check = "  - {name: check, templateType: StatusCheck, deadline: 30s, statusCheck: {mode: Continuous}}\n";
+    assert_eq!(times(&(workflow("templateType: Serial, children: [check, short]") + check)), "30s..50s");
+}

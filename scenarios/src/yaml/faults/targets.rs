@@ -79,7 +79,7 @@ impl Targets<'_> {
             }
             route
         };
-        if fields.item().report.is_clean() && choice.is_none() && self.hits_nobody(&route) {
+        if fields.item().report.is_clean() && choice.is_none() && route.joins_nobody(self.scenario, &self.deployment) {
             fields.item().error("joins no two different hosts");
         }
         (route, choice)
@@ -170,13 +170,6 @@ impl Targets<'_> {
             item.error(format!("`{word}` needs {least} hosts or more to split; there are {count}"));
         }
         Choice::Split { shape, hosts: named }
-    }
-
-    /// Whether no packet can ever be on the route, roles aside.
-    fn hits_nobody(&self, route: &Route) -> bool {
-        let by_role = |place: &Place| matches!(place, Place::Host(host) if host.fixed(&self.deployment).is_none());
-        let fixed = !route.from.iter().chain(&route.to).any(by_role);
-        fixed && route.pairs(self.scenario, |host| host.fixed(&self.deployment)).is_empty()
     }
 
     /// `zookeeper: [1, 2]`.
