@@ -7,12 +7,12 @@ use crate::{run, scenario};
 
 /// Scenario, seed, length of the fault phase in seconds, fingerprint.
 const GOLDEN: &[(&str, u64, u64, u64)] = &[
-    ("stretch-cluster", 4, 120, 0x297d_ea58_5a43_b758),
-    ("stretch-cluster", 7, 300, 0x2c3f_c8bb_8886_96b1),
-    ("stretch-cluster", 101, 300, 0xe376_2aad_09da_342e),
-    ("wan-cut-zero-controllers", 1, 300, 0x63f5_61a8_dc6c_3f0f),
-    ("one-way-wan-cut", 2, 300, 0x8b9a_4253_2b27_eaab),
-    ("three-zookeepers-2-1", 3, 300, 0x53a9_4477_dfd5_8c83),
+    ("stretch-cluster", 4, 120, 0x3782_b60f_07f3_1ac2),
+    ("stretch-cluster", 7, 300, 0x3860_6a15_de0d_9e5e),
+    ("stretch-cluster", 101, 300, 0xf236_c87f_a718_e379),
+    ("wan-cut-zero-controllers", 1, 300, 0xc390_9eca_2527_3601),
+    ("one-way-wan-cut", 2, 300, 0xf621_4405_c50f_3e1b),
+    ("three-zookeepers-2-1", 3, 300, 0x5c4e_e6c7_a4ef_7bb8),
     ("unclean-election-loss", 0, 300, 0x974b_cbdd_6237_7528),
 ];
 

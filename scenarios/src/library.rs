@@ -127,6 +127,7 @@ const DEFECTS: &[Entry] = library![in "defects/":
     "leader-found-in-vain",
     "leader-without-address",
     "removed-candidate",
+    "stale-fetch-answer",
 ];
 
 /// The stretch cluster as an operator's own files: path and text of each `server.properties`.

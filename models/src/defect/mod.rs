@@ -210,6 +210,7 @@ fn a_release_has_the_defects_of_its_time() {
             "first-batch-overtaken",
             "expired-under-way",
             "leader-found-in-vain",
+            "stale-fetch-answer",
         ]
     );
     for (defect, with, without) in [
@@ -218,6 +219,8 @@ fn a_release_has_the_defects_of_its_time() {
         (Defect::StaleHwAfterFullTruncation, "2.4.0", "2.3.1"),
         (Defect::TruncateAfterRoleChange, "2.8.0", "2.7.2"),
         (Defect::ForgottenFetchedEpoch, "3.5.1", "3.5.0"),
+        (Defect::StaleFetchAnswer, "3.9.0", "3.9.1"),
+        (Defect::StaleFetchAnswer, "4.0.0", "4.0.1"),
     ] {
         assert!(kafka(with).contains(&defect.word()) && !kafka(without).contains(&defect.word()), "{defect}");
     }

@@ -426,4 +426,10 @@ defects! {
     RemovedCandidate = "X16", "removed-candidate", Kafka {
         ticket: "QuorumState.initialize, no ticket", laws: ["L-ALL-REGISTERED"], fixed_in: "never", since: "4.0.0",
     }
+    /// KAFKA-18991: a follower takes the answer to a fetch of an earlier leader epoch if only the offset fits. Where it has led in between, the old
+    /// records spoil its leader epochs, and it cuts committed records off its log. Where the answer is FENCED_LEADER_EPOCH, the partition rests for
+    /// `replica.fetch.backoff.ms`. Found by fuzzing; the releases are those whose `AbstractFetcherThread` compares the epochs.
+    StaleFetchAnswer = "X17", "stale-fetch-answer", Kafka {
+        ticket: "KAFKA-18991", laws: ["R-CANDIDATE-COMPLETE", "R-TRUNC-BELOW-HW"], fixed_in: "3.9.1, 4.0.1, 4.1.0",
+    }
 }

@@ -23,10 +23,10 @@ workload:
   topics: 1
   partitions: 20
   replication_factor: 2
-  records_per_second: 100
+  records_per_second: 800
   record_size: 1kB
   admin: app
-  producers: [{host: app}]
+  producers: [{host: app, count: 4}]
   consumers: [{host: app}]
 
 phases: {warm_up: 1s, faults: 30s, quiet_hold: 5s}

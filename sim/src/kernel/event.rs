@@ -3,7 +3,7 @@
 use models::id::{HostId, ProcessId, TimerId};
 use models::observation::Observed;
 
-use crate::net::connection::{ConnRef, Side};
+use crate::net::connection::{ConnRef, Receipt, Side};
 use crate::net::tcp::Stamp;
 
 /// An event in the queue. Small: messages wait in their connection or in the post.
@@ -61,13 +61,12 @@ pub(crate) enum Packet {
     Data {
         sequence: u32,
         more: u16,
-        /// First segment of the other direction that the sender has not.
-        ack: u32,
+        ack: Receipt,
         /// When it left.
         stamp: Stamp,
     },
     Ack {
-        ack: u32,
+        ack: Receipt,
         news: News,
     },
     Reset,

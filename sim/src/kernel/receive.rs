@@ -3,7 +3,7 @@
 use models::process::{CloseReason, Input, Process};
 use models::time::Span;
 
-use crate::net::connection::{Ack, Body, ConnRef, EndState, Side};
+use crate::net::connection::{Ack, Body, ConnRef, EndState, Receipt, Side};
 use crate::net::rule::{Effect, Rule};
 use crate::net::tcp::Stamp;
 
@@ -54,7 +54,7 @@ impl<P: Process> Simulation<P> {
     }
 
     /// Data from the end `side` arrives.
-    fn on_data(&mut self, conn: ConnRef, side: Side, (sequence, more): (u32, u16), ack: u32, stamp: Stamp) {
+    fn on_data(&mut self, conn: ConnRef, side: Side, (sequence, more): (u32, u16), ack: Receipt, stamp: Stamp) {
         let (now, receiver) = (self.now, 1 - side);
         if self.conns[conn.index as usize].ends[usize::from(receiver)].state == EndState::SynReceived
             && !self.on_established(conn)
@@ -195,7 +195,7 @@ impl<P: Process> Simulation<P> {
         let wait = half.ack_delay(self.now, &self.hosts[usize::from(from.0)].tcp);
         let delay = if at_once { Span::ZERO } else { wait };
         // Sent now as far as queues of lines are concerned: an ACK that waits must not keep a line from other packets.
-        let ack = half.received;
+        let ack = half.receipt();
         let header = || known.header(1 - side, IP_TCP_HEADERS, false);
         let fate = self.network.transit(self.now, (from, to), IP_TCP_HEADERS, header);
         let Some(at) = fate.at.map(|at| at + delay) else {

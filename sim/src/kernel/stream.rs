@@ -11,7 +11,7 @@ use models::id::{ConnId, ProcessId};
 use models::process::{CloseReason, Input, Payload, Process};
 use models::time::Instant;
 
-use crate::net::connection::{Ack, Body, ConnRef, Connection, EndState, Side};
+use crate::net::connection::{Ack, Body, ConnRef, Connection, EndState, Receipt, Side};
 use crate::net::tcp::{Stamp, wheel};
 use crate::net::{LOST, Told};
 
@@ -22,6 +22,15 @@ use super::slot::{Host, RunState};
 pub(super) const IP_UDP_HEADERS: u32 = 28;
 /// With timestamps.
 pub(super) const IP_TCP_HEADERS: u32 = 52;
+
+/// Why something has not been sent yet.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Unsent {
+    /// Each write leaves by itself (`TCP_NODELAY`).
+    JustWritten,
+    /// It waited for an ACK, and fills whole packets.
+    Queued,
+}
 
 impl<P: Process> Simulation<P> {
     pub(super) fn connection(&mut self, conn: ConnRef) -> Option<&mut Connection<P::Message>> {
@@ -53,19 +62,15 @@ impl<P: Process> Simulation<P> {
             half.append(Body::Ahead, ahead);
         }
         half.append(Body::Message(message), bytes - ahead);
-        self.flush(open.conn, open.side);
+        self.flush(open.conn, open.side, Unsent::JustWritten);
     }
 
     /// Sends what was never sent, as far as that is allowed.
-    pub(super) fn flush(&mut self, conn: ConnRef, side: Side) {
+    fn flush(&mut self, conn: ConnRef, side: Side, unsent: Unsent) {
         let half = &mut self.conns[conn.index as usize].halves[usize::from(side)];
         if half.backoff > 0 || half.blocked {
             return;
         }
-        self.send_new(conn, side);
-    }
-
-    fn send_new(&mut self, conn: ConnRef, side: Side) {
         let now = self.now;
         loop {
             let Self { conns, hosts, .. } = self;
@@ -76,8 +81,9 @@ impl<P: Process> Simulation<P> {
             }
             let sequence = half.next;
             half.sends_new(now, &hosts[usize::from(ends[usize::from(side)].host.0)].tcp);
-            half.next += 1;
-            let leaves = self.transmit(conn, side, sequence, 0);
+            let more = if unsent == Unsent::Queued { half.queued_together() } else { 0 };
+            half.next += 1 + u32::from(more);
+            let leaves = self.transmit(conn, side, sequence, more);
             self.conns[conn.index as usize].halves[usize::from(side)].probe_from = leaves;
         }
     }
@@ -89,7 +95,7 @@ impl<P: Process> Simulation<P> {
         let tcp = &self.hosts[usize::from(from.0)].tcp;
         let back = &mut known.halves[usize::from(1 - side)];
         back.answered(now, tcp);
-        let ack = back.received;
+        let ack = back.receipt();
         let half = &mut known.halves[usize::from(side)];
         let together = sequence..sequence + u32::from(more) + 1;
         let data = together.clone().fold(0, |bytes: u32, next| bytes.saturating_add(half.segment(next).bytes));
@@ -219,7 +225,7 @@ impl<P: Process> Simulation<P> {
     }
 
     /// An ACK arrives at the end `side`.
-    pub(super) fn on_ack(&mut self, conn: ConnRef, side: Side, ack: u32, news: News) {
+    pub(super) fn on_ack(&mut self, conn: ConnRef, side: Side, ack: Receipt, news: News) {
         let now = self.now;
         let Self { conns, hosts, .. } = self;
         let known = &mut conns[conn.index as usize];
@@ -267,7 +273,7 @@ impl<P: Process> Simulation<P> {
             let missing = half.missing();
             self.retransmit_all(conn, side, &missing);
         }
-        self.flush(conn, side);
+        self.flush(conn, side, Unsent::Queued);
         let half = &self.conns[conn.index as usize].halves[usize::from(side)];
         // The deadline has come nearer, and what is under way may be lost already.
         if half.timer.is_some() || was_lost {
@@ -300,7 +306,7 @@ impl<P: Process> Simulation<P> {
                 half.retries = 0;
                 half.append(Body::Fin, 0);
                 // It stands behind what waits, and waits with it. Up to Linux 6.9 it alone needed no room in the congestion window.
-                self.flush(conn, side);
+                self.flush(conn, side, Unsent::JustWritten);
             }
             EndState::SynSent => self.forget_end(conn, side),
             EndState::SynReceived | EndState::Unborn | EndState::Orphaned | EndState::Gone => {}

@@ -59,7 +59,7 @@ impl<P: Process> Simulation<P> {
                 if !matches!(end.state, EndState::Established | EndState::Orphaned) {
                     continue;
                 }
-                let arrived = half.acks.iter().filter(|ack| ack.arrives <= self.now).map(|ack| ack.ack);
+                let arrived = half.acks.iter().filter(|ack| ack.arrives <= self.now).map(|ack| ack.ack.next);
                 let una = arrived.fold(half.una, u32::max);
                 if una >= half.end() {
                     continue;

@@ -107,8 +107,16 @@ pub(crate) struct Ack {
     pub(crate) leaves: Instant,
     /// When it arrives.
     pub(crate) arrives: Instant,
+    pub(crate) ack: Receipt,
+}
+
+/// What a packet says of the other direction, as its sender knew it when it was made.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Receipt {
     /// The first segment that it does not acknowledge.
-    pub(crate) ack: u32,
+    pub(crate) next: u32,
+    /// The stamp that it sends back (`TSecr`).
+    echo: Stamp,
 }
 
 /// One direction of a connection: the state of its sender and, further down, of its receiver.
@@ -295,6 +303,11 @@ impl<M> Half<M> {
         self.backoff > 0 || self.next < self.end() || self.blocked
     }
 
+    /// What the receiver's packets say now.
+    pub(crate) fn receipt(&self) -> Receipt {
+        Receipt { next: self.received, echo: self.echo }
+    }
+
     /// Takes in the ACKs that have arrived by `now`.
     pub(crate) fn absorb(&mut self, now: Instant, tcp: &TcpConfig) {
         while let Some(Ack { arrives: at, ack, .. }) = self.acks.front().copied()
@@ -302,14 +315,15 @@ impl<M> Half<M> {
         {
             self.acks.pop_front();
             // Half of them ride on data that has arrived before.
-            if ack > self.una {
+            if ack.next > self.una {
                 self.acknowledge(at, ack, tcp);
             }
         }
     }
 
-    /// All segments before `ack` have arrived, as the sender learns at `at`. Returns whether that is new.
-    pub(crate) fn acknowledge(&mut self, at: Instant, ack: u32, tcp: &TcpConfig) -> bool {
+    /// The sender learns at `at` what has arrived. Returns whether that is new.
+    pub(crate) fn acknowledge(&mut self, at: Instant, receipt: Receipt, tcp: &TcpConfig) -> bool {
+        let Receipt { next: ack, echo } = receipt;
         if ack <= self.una {
             return false;
         }
@@ -323,7 +337,7 @@ impl<M> Half<M> {
         // which one is acknowledged (`tcp_ack_update_rtt`). Data that went through while its ACKs were lost is acknowledged by what the
         // receiver says next, perhaps many seconds after it got the last copy: that counts as a round trip.
         if let Some(sent_at) = oldest {
-            let rtt = if copied { self.echo.age(at) } else { at - sent_at };
+            let rtt = if copied { echo.age(at) } else { at - sent_at };
             self.rtt.sample(at, rtt, tcp.rto_min);
         }
         self.una = ack;
@@ -364,8 +378,18 @@ impl<M> Half<M> {
     /// How many segments after `sequence` go along when it is sent again (`tcp_retrans_try_collapse`): those that were sent after
     /// it, as far as they fit into its packet and none is known to have arrived. Never what waits to be sent for the first time.
     pub(crate) fn collapsible(&self, sequence: u32) -> u16 {
-        let sent = (self.next - self.una) as usize;
-        let mut from = self.segments.iter().take(sent).skip((sequence - self.una) as usize);
+        self.fitting_behind(sequence, self.next)
+    }
+
+    /// How many segments go along with the next new one, where all had to wait: the kernel appends a write to the last packet that has
+    /// not left (`tcp_sendmsg_locked`). They get one ACK, and make one measurement of the round trip.
+    pub(crate) fn queued_together(&self) -> u16 {
+        self.fitting_behind(self.next, self.end())
+    }
+
+    /// How many of the segments between `sequence` and `end` fit into the packet of the first.
+    fn fitting_behind(&self, sequence: u32, end: u32) -> u16 {
+        let mut from = self.segments.range((sequence - self.una) as usize..(end - self.una) as usize);
         let mut room = from.next().map_or(0, |head| FULL_SEGMENT.saturating_sub(head.bytes));
         let fits = |segment: &&Segment<M>| {
             let left = room.checked_sub(segment.bytes).filter(|_| !segment.arrived);
@@ -411,7 +435,7 @@ fn the_round_trip_of_the_oldest_segment_that_an_ack_covers_is_measured() {
         }
         half.segment(0).retransmitted = heard.is_some();
         half.hear(Instant::from_ns(1_015_000_000), 0, Stamp::of(Instant::from_ns(heard.unwrap_or(1_000) * 1_000_000)));
-        assert!(half.acknowledge(Instant::from_ns(1_030_000_000), 2, &tcp));
+        assert!(half.acknowledge(Instant::from_ns(1_030_000_000), Receipt { next: 2, ..half.receipt() }, &tcp));
         half.rtt.timeout(&tcp)
     };
     // 30 ms and 200 ms, in whole ticks of 4 ms.

@@ -12,12 +12,15 @@ const RELEASES: &[&str] = &[
 ];
 
 /// Defects of these releases that have nothing to do with ZooKeeper.
-const IN_KRAFT: [Defect; 5] = [
+const IN_KRAFT: [Defect; 8] = [
     Defect::MisroutedConnection,
     Defect::ValidationByEndAlone,
     Defect::ForgottenFetchedEpoch,
     Defect::FirstBatchOvertaken,
     Defect::ExpiredUnderWay,
+    Defect::StaleFetchAnswer,
+    Defect::RestartForgetsTranslation,
+    Defect::LostTasksForgotten,
 ];
 
 /// Defects that only KRaft mode has.
@@ -167,4 +170,16 @@ fn clients_have_the_defaults_of_their_release() {
     assert_eq!([of("3.9"), of("4.0.0")], [(None, None), (Rebootstrap, Rebootstrap)]);
     let lingers = |name| KraftRelease::parse(name).expect("listed").producer().linger_ms;
     assert_eq!([lingers("3.9"), lingers("4.0.0")], [0, 5]);
+}
+
+#[test]
+fn followers_and_mirrors_have_the_defects_of_their_release_in_this_mode_too() {
+    let has = |name, defect| KraftRelease::parse(name).expect("listed").defects().has(defect);
+    for (defect, with, without) in [
+        (Defect::StaleFetchAnswer, "4.0.0", "4.0.1"),
+        (Defect::RestartForgetsTranslation, "3.7.0", "3.7.1"),
+        (Defect::LostTasksForgotten, "3.6.0", "3.6.1"),
+    ] {
+        assert!(has(with, defect) && !has(without, defect), "{defect}");
+    }
 }

@@ -50,6 +50,8 @@ pub(super) struct FetcherRules {
     pub(super) sends_leader_epoch: bool,
     /// Its fetches are incremental (KIP-227).
     pub(super) has_sessions: bool,
+    /// It drops the answer to a fetch of another leader epoch (KAFKA-18991).
+    compares_leader_epochs: bool,
 }
 
 impl FetcherRules {
@@ -58,6 +60,7 @@ impl FetcherRules {
             truncates_on_fetch: shared.truncates_on_fetch(),
             sends_leader_epoch: !shared.defects.has(Defect::FetchWithoutEpoch),
             has_sessions: shared.protocol.has_fetch_sessions(),
+            compares_leader_epochs: !shared.defects.has(Defect::StaleFetchAnswer),
         }
     }
 
@@ -193,11 +196,16 @@ impl Fetcher {
         self.changed.insert(id);
     }
 
-    /// A partition's state, if an answer to the last request fits it: it was not moved or delayed meanwhile. It may have been added
-    /// anew, in another epoch (`AbstractFetcherThread.processFetchRequest` compares offsets alone).
+    /// A partition's state, if an answer to the last request fits it: it was not moved, delayed or added anew in another leader epoch
+    /// meanwhile (`AbstractFetcherThread.processFetchRequest`).
     pub(super) fn state_as_requested(&self, id: TopicPartition) -> Option<FetchState> {
         let requested = self.session.partitions.get(id)?;
-        self.state(id).filter(|state| state.is_ready() && requested.fetch_offset == state.offset)
+        let epoch = requested.current_leader_epoch.filter(|_| self.rules.compares_leader_epochs);
+        self.state(id).filter(|state| {
+            state.is_ready()
+                && requested.fetch_offset == state.offset
+                && epoch.is_none_or(|epoch| epoch == state.leader_epoch)
+        })
     }
 
     /// Whether the last request was made in the epoch that the partition is followed in now.

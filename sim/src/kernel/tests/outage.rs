@@ -191,6 +191,50 @@ fn after_a_one_way_cut_the_side_that_was_heard_waits_long_for_its_next_ack() {
     assert!(heard_after(1) > 5_000, "{} ms", heard_after(1));
 }
 
+/// Seen with `tcpdump` on election connections of ZooKeeper after a cut of a minute: twelve writes that had waited left as one packet of
+/// 1,326 bytes.
+#[test]
+fn writes_that_waited_for_the_end_of_a_cut_fill_whole_packets() {
+    let packets = |writes: u32| {
+        let mut world = World::new(2, Span::from_ms(30));
+        let conn = world.open(0, 1);
+        let rule = world.cut(0, 1);
+        world.send(0, conn, 1..2);
+        world.run_to(5_000);
+        world.send(0, conn, SHORT..SHORT + writes);
+        world.sim.remove_rule(rule);
+        let before = world.sim.network.between_sites();
+        world.run_to(20_000);
+        assert_eq!(world.said(1).len(), 1 + writes as usize);
+        let data = 1_000 + 100 * u64::from(writes);
+        (world.sim.network.between_sites() - before - data) / u64::from(crate::kernel::stream::IP_TCP_HEADERS)
+    };
+    // Each with its ACK. The first is the one that was sent again.
+    assert_eq!([1, 14, 15].map(packets), [4, 4, 6]);
+}
+
+/// An ACK sends back the stamp of what it answers, whatever has arrived since.
+#[test]
+fn no_round_trip_is_measured_shorter_than_the_line() {
+    for pause in 0..60 {
+        let mut world = World::new(2, Span::from_ms(30));
+        let conn = world.open(0, 1);
+        let rule = world.cut(0, 1);
+        world.send(0, conn, 1..5);
+        world.run_to(1_000);
+        world.sim.remove_rule(rule);
+        while world.said(1).is_empty() {
+            assert!(world.sim.step(Instant::MAX, &mut |_: &Observed| {}));
+        }
+        world.run_to(world.when(1, Note::Said(1)).expect("it was heard") + 1 + pause);
+        world.send(0, conn, 5..6);
+        world.run_to(10_000);
+        world.send(0, conn, 6..7);
+        let rtt = &world.sim.conns[0].halves[0].rtt;
+        assert_eq!((rtt.least().as_ms(), rtt.smoothed().as_ms()), (30, 30), "after {pause} ms");
+    }
+}
+
 #[test]
 fn a_connection_is_given_up_after_tcp_retries2() {
     let mut world = World::new(2, Span::ZERO);

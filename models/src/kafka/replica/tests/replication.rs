@@ -56,12 +56,24 @@ fn a_deposed_leader_cuts_its_unreplicated_tail_and_takes_the_new_one() {
 /// Fetches that were under way when the epoch changed are fenced, and their partitions rest for `replica.fetch.backoff.ms`.
 #[test]
 fn a_new_epoch_of_the_same_leader_holds_writes_up_for_a_second() {
-    let mut cluster = Cluster::led_by_0(|_| {});
+    let mut cluster = Cluster::with_defects(|_| {}, Defects::NONE.with(Defect::StaleFetchAnswer));
+    cluster.elect(&ALL, 0, 1, &ALL);
+    cluster.run_ms(100);
     cluster.elect(&ALL, 0, 2, &ALL);
     cluster.produce(0, Acks::All, 1);
     cluster.run_ms(990);
     assert_eq!(cluster.last_produce(0), None);
     cluster.run_ms(20);
+    assert_eq!(cluster.last_produce(0), Some((ErrorCode::None, Some(0))));
+}
+
+/// KAFKA-18991: the refusal of a fetch of the old epoch is dropped like any other answer to it.
+#[test]
+fn a_follower_that_compares_epochs_goes_on_at_once_in_a_new_one() {
+    let mut cluster = Cluster::led_by_0(|_| {});
+    cluster.elect(&ALL, 0, 2, &ALL);
+    cluster.produce(0, Acks::All, 1);
+    cluster.run_ms(10);
     assert_eq!(cluster.last_produce(0), Some((ErrorCode::None, Some(0))));
 }
 
