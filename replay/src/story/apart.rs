@@ -188,6 +188,7 @@ fn join(a: Summary, b: Summary) -> Summary {
             worst: most.lost.worst,
         },
         polled: a.polled + b.polled,
+        balance: std::cmp::max_by_key(a.balance, b.balance, |it| it.most_led_after.saturating_sub(it.most_led_before)),
         sessions: super::sessions::SessionSummary {
             writes: a.sessions.writes + b.sessions.writes,
             acknowledged: a.sessions.acknowledged + b.sessions.acknowledged,

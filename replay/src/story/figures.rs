@@ -30,6 +30,8 @@ pub struct Figures {
     waiting_for_any: Waiting,
     producers: BTreeMap<ProcessId, Waiting>,
     leaders: BTreeMap<TopicPartition, ProcessId>,
+    /// Who led at the end of the warm-up, or first of all after it.
+    first_leaders: BTreeMap<TopicPartition, ProcessId>,
     isr: BTreeMap<TopicPartition, usize>,
     last_controller: Option<ProcessId>,
     polled: u64,
@@ -146,6 +148,19 @@ pub struct Summary {
     pub sessions: SessionSummary,
     /// What clients met with before the first fault, under faults and afterwards.
     pub phases: Vec<PhaseSummary>,
+    /// How evenly brokers lead.
+    pub balance: Balance,
+}
+
+/// How many partitions the broker leads that leads most.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct Balance {
+    /// Of so many that ever had a leader, Kafka's own included.
+    pub partitions: u64,
+    /// At the end of the warm-up.
+    pub most_led_before: u64,
+    /// At the end of the run.
+    pub most_led_after: u64,
 }
 
 impl Figures {
@@ -161,6 +176,7 @@ impl Figures {
             waiting_for_any: Waiting::default(),
             producers: BTreeMap::new(),
             leaders: BTreeMap::new(),
+            first_leaders: BTreeMap::new(),
             isr: BTreeMap::new(),
             last_controller: None,
             polled: 0,
@@ -213,6 +229,9 @@ impl Figures {
             }
             Observation::LeaderBegin { partition, .. } => {
                 let before = self.leaders.insert(*partition, seen.process);
+                if !counting || before.is_none() {
+                    self.first_leaders.insert(*partition, seen.process);
+                }
                 self.counts.leader_changes += count * u64::from(before.is_some_and(|p| p != seen.process));
             }
             Observation::IsrLocal { partition, isr, .. } => {
@@ -268,8 +287,19 @@ impl Figures {
             polled: self.polled,
             sessions: self.sessions.summary(now),
             phases: self.phases.summary(),
+            balance: Balance {
+                partitions: self.leaders.len() as u64,
+                most_led_before: most_led(&self.first_leaders),
+                most_led_after: most_led(&self.leaders),
+            },
         }
     }
+}
+
+fn most_led(leaders: &BTreeMap<TopicPartition, ProcessId>) -> u64 {
+    let mut led: BTreeMap<ProcessId, u64> = BTreeMap::new();
+    leaders.values().for_each(|leader| *led.entry(*leader).or_default() += 1);
+    led.into_values().max().unwrap_or(0)
 }
 
 /// The longest wait by `now` and whose it was: of those who waited equally long, the first.

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use models::time::Span;
-use replay::story::figures::Summary;
+use replay::story::figures::{Balance, Summary};
 use replay::story::phases::{Phase, PhaseSummary};
 use replay::story::{about, many};
 use replay::verdict::judge::Judgement;
@@ -24,6 +24,8 @@ const LATE: Span = Span::from_secs(30);
 const LONG: Span = Span::from_secs(120);
 /// Changes of a partition's leader on average.
 const RESTLESS: u64 = 3;
+/// How many more partitions the busiest broker leads than before, in percent.
+const BUSIER: u64 = 50;
 
 /// How soon somebody should look.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -96,6 +98,15 @@ pub fn findings(summary: &Summary, judgement: &Judgement, in_quorum: bool) -> Ve
         let last = judgement.recovered.back.first().map(|(law, _)| format!("; last came back: {}", law.says()));
         let text = format!("{} after the last fault{}", about(took), last.unwrap_or_default());
         found(Weight::Medium, "slow recovery", text);
+    }
+    let Balance { partitions, most_led_before: before, most_led_after: after } = summary.balance;
+    // One partition more is the least that a lost leader can cost.
+    if after > before + 1 && after * 100 > before * (100 + BUSIER) {
+        let text = format!(
+            "one broker leads {after} of {partitions} partitions in the end, none more than {before} before; \
+             `auto.leader.rebalance.enable` and `leader.imbalance.check.interval.seconds` say when that is mended"
+        );
+        found(Weight::Medium, "imbalance", text);
     }
     all.sort_by_key(|finding| finding.weight);
     all
