@@ -51,6 +51,14 @@ fn a_chart_is_filled_in_by_helm() {
     let asked = fs::read_to_string(folder.join("asked")).expect("helm was asked");
     assert_eq!(asked.lines().last(), Some("template own own --values prod.yaml --skip-tests"));
 
+    // Values that lie in one chart are not those of another.
+    write("other/Chart.yaml", "apiVersion: v2\nname: other\n");
+    write("other/values.yaml", "replicas: 1\n");
+    write("other/templates/set.yaml", "apiVersion: apps/v1\nkind: StatefulSet\nspec: {{ .Values }}\n");
+    import(folder, &path, &["own/values.yaml", "other/values.yaml"]);
+    let asked = fs::read_to_string(folder.join("asked")).expect("helm was asked");
+    assert!(asked.ends_with("template own own --skip-tests\ntemplate other other --skip-tests\n"), "{asked}");
+
     write("broken", "");
     let refused = String::from_utf8_lossy(&import(folder, &path, &["own"]).stderr).into_owned();
     assert!(
@@ -79,6 +87,9 @@ fn a_folder_stands_for_the_files_in_it() {
     assert!(both.contains("host: a") && both.contains("host: b"), "{both}");
     write("compose.yaml", "services: {kafka: {image: 'apache/kafka:3.7.0'}}\n");
     assert!(text(&import(folder.path(), "/nowhere", &["."])).contains("host: kafka"));
+    write("compose.yaml", "services: {kafka: {image: 'apache/kafka:${TAG}'}}\n");
+    write("prod.env", "TAG=3.8.1\n");
+    assert!(text(&import(folder.path(), "/nowhere", &[".", "prod.env"])).contains("Kafka 3.8.1 runs"));
 }
 
 #[test]
@@ -87,6 +98,10 @@ fn values_of_a_chart_that_is_brought_along_need_no_helm() {
     fs::write(folder.path().join("Chart.yaml"), "apiVersion: v2\nname: all\n").expect("a file can be written");
     let values = "kafka:\n  replicaCount: 3\n  zookeeper: {replicaCount: 1}\n";
     fs::write(folder.path().join("values.yaml"), values).expect("a file can be written");
-    let output = import(folder.path(), "/nowhere", &["."]);
-    assert!(String::from_utf8_lossy(&output.stdout).contains("kafka-2:"), "{output:?}");
+    fs::create_dir_all(folder.path().join("charts/kafka")).expect("a folder can be made");
+    fs::write(folder.path().join("charts/kafka/Chart.yaml"), "name: kafka\n").expect("a file can be written");
+    for files in [&["."][..], &["values.yaml", "charts/kafka"]] {
+        let output = import(folder.path(), "/nowhere", files);
+        assert!(String::from_utf8_lossy(&output.stdout).contains("kafka-2:"), "{output:?}");
+    }
 }

@@ -32,6 +32,80 @@ fn a_cut_of_the_wan_is_all_that_happens_to_an_imported_cluster() {
     assert_eq!(schedule, ["schedule   f0 at +10.000 for 40.000 s: wan: cut london <-> frankfurt"]);
 }
 
+/// Writes three brokers and three ZooKeeper servers of a tutorial: one machine, no racks, and what else lies in such a folder.
+fn tutorial() -> tempfile::TempDir {
+    let folder = folder();
+    let write = |name: &str, text: &str| std::fs::write(folder.path().join(name), text).expect("a file can be written");
+    let servers: String = (1..=3).map(|id| format!("server.{id}=localhost:288{id}:388{id}\n")).collect();
+    for id in 1..=3 {
+        let connect = "zookeeper.connect=localhost:2181,localhost:2182,localhost:2183";
+        write(
+            &format!("server{id}.properties"),
+            &format!("broker.id={id}\nlisteners=PLAINTEXT://localhost:909{id}\n{connect}\n"),
+        );
+        write(
+            &format!("zoo{id}.cfg"),
+            &format!("dataDir=/d{id}\nclientPort=218{id}\ntickTime=2000\ninitLimit=10\nsyncLimit=5\n{servers}"),
+        );
+    }
+    write("jaas.conf", "KafkaServer { };\n");
+    write("myid", "1\n");
+    folder
+}
+
+#[test]
+fn files_that_name_no_sites_get_two_where_a_wan_is_asked_about() {
+    let folder = tutorial();
+    let said = |args: &[&str]| {
+        let output = sim(folder.path(), &[args, &["--rate", "5", "--topics", "1"]].concat());
+        (output.status.code(), text(&output) + &String::from_utf8_lossy(&output.stderr))
+    };
+    let assumed = "assumed: the WAN lies between site-1 (localhost, app-site-1) and site-2 (localhost-2, app-site-2)";
+    for args in
+        [&["run", "--cut", "20s"][..], &["survey", "--cut", "20s", "--seeds", "0..1"], &["run", "one-way-wan-cut"]]
+    {
+        let (status, story) = said(&[args, &["--cluster", "*"]].concat());
+        assert!(status == Some(0) && story.contains(assumed) && story.contains("jaas.conf, myid"), "{args:?}: {story}");
+    }
+    assert!(!said(&["run", "--duration", "20s", "--cluster", "*"]).1.contains("site-2"), "nobody asked for a WAN");
+    assert_eq!(said(&["run", "--cut", "20s", "--sites", "rack", "--cluster", "*"]).0, Some(2), "an answer stands");
+    std::fs::write(folder.path().join("one.properties"), "broker.id=1\nzookeeper.connect=localhost:2181\n").unwrap();
+    let (status, story) = said(&["run", "--cut", "20s", "--cluster", "one.properties"]);
+    assert!(status == Some(2) && story.contains("--brokers 3"), "{story}");
+    assert_eq!(said(&["run", "--cut", "20s", "--cluster", "one.properties", "--brokers", "3"]).0, Some(0));
+}
+
+#[test]
+fn each_class_of_finding_is_named_where_a_run_has_it() {
+    let folder = folder();
+    let classes = |options: &str, faults: &str| -> Vec<String> {
+        let scenario = format!(
+            "base: kraft-stretch-cluster\nexpect:\ncluster: {{kafka: {{options: {{{options}}}}}}}\nphases: {{faults: 130s}}\n\
+             workload: {{topics: 1, records_per_second: 10}}\nschedule: {{faults: [{faults}]}}\n"
+        );
+        std::fs::write(folder.path().join("it.yaml"), scenario).expect("a file can be written");
+        let story = text(&sim(folder.path(), &["run", "it.yaml"]));
+        assert!(story.contains("Figures"), "{faults}");
+        let lines =
+            story.lines().skip_while(|line| *line != "To look into").skip(1).take_while(|line| !line.is_empty());
+        lines.map(|line| line[..19].trim().to_owned()).collect()
+    };
+    assert_eq!(classes("", "{at: 5s, for: 10ms, fault: pause, process: broker1}"), [""; 0]);
+    let rolling = |at| {
+        format!("{{at: {at}, every: 15s, fault: restart, grace: 5s, process: [broker1, broker2, broker3, broker4]}}")
+    };
+    for (class, options, faults) in [
+        ("imbalance", "", "{at: 5s, for: 20s, fault: kill, process: brokers}"),
+        ("slowdown", "", "{at: 5s, for: 60s, fault: delay, between: [london, frankfurt], delay: 100ms}"),
+        ("slow detection", "broker.session.timeout.ms: 50000", "{at: 5s, for: 60s, fault: pause, process: broker1}"),
+        ("restless leaders", "leader.imbalance.check.interval.seconds: 5", &[rolling("1s"), rolling("65s")].join(", ")),
+        ("slow recovery", "broker.session.timeout.ms: 150000", "{at: 5s, for: 1s, fault: kill, process: broker1}"),
+    ] {
+        let found = classes(options, faults);
+        assert!(found.iter().any(|found| found == class), "{class}: {found:?}");
+    }
+}
+
 /// Each command ends with status 2 and says this.
 fn refuses(table: &[(&[&str], &str)]) {
     let folder = folder();

@@ -1,26 +1,28 @@
 //! What Ansible deploys: machines of an inventory, and templates that are filled in for each of them.
 
 use core::net::IpAddr;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use minijinja::value::ValueKind;
 use minijinja::{Environment, Value};
 
-use super::address::split_host;
+use super::address::{is_local, split_host};
+use super::ansible_files::Loaded;
 use super::brokers::is_modelled;
 use super::images::Image;
-use super::inventory::{self, Host, Inventory, Variables};
+use super::inventory::{Host, Inventory, Variables};
 use super::properties::Property;
 use super::release::Named;
 use super::several::{File, Files};
 use super::source::Source;
-use super::{Beside, Findings, Place, is_yaml, jinja, kraft, programs, project};
-use crate::yaml::node::{self, Node, Value as Held};
+use super::{Beside, Findings, Place, jinja, kraft, programs};
 
 /// How often variables are put into variables.
 const ROUNDS: usize = 4;
 /// Controllers that are no brokers are numbered from 9991 on, as in Confluent's playbooks.
 const FIRST_CONTROLLER: usize = 9990;
+/// Variables that say where Ansible logs in.
+const ADDRESSES: [&str; 2] = ["ansible_host", "ansible_ssh_host"];
 /// Interfaces by whose facts templates ask for an address.
 const INTERFACES: &[&str] = &[
     "default_ipv4",
@@ -57,23 +59,6 @@ struct Deployment<'a> {
     templates: &'a Files<'a>,
 }
 
-/// Whether a file holds variables by where it lies: those files need no ending.
-pub(super) fn is_variables(file: &str) -> bool {
-    ["group_vars/", "host_vars/"].iter().any(|folder| file.contains(folder))
-}
-
-/// Whether a document is of Ansible: an inventory, a playbook, or variables, of which nothing tells more than that it is nothing else.
-pub(super) fn is_its(node: &Node) -> bool {
-    match &node.value {
-        Held::Map(entries) => {
-            let others = ["services", "apiVersion", "kind", "version", "scenario", "topology"];
-            inventory::is_yaml(node) || !entries.iter().any(|(key, _)| others.contains(&key.name.as_str()))
-        }
-        Held::List(items) => items.iter().all(|item| item.get("hosts").is_some()),
-        Held::Scalar(_) => false,
-    }
-}
-
 /// The brokers and the ensemble of a deployment; nothing if the files are of none.
 pub(super) fn read(
     files: &Files<'_>,
@@ -90,67 +75,14 @@ pub(super) fn read(
         .each_ref()
         .map(|files| -> Vec<File<'_>> { files.iter().map(|(file, text)| (*file, text.as_str())).collect() });
     let files = &Files { brokers: &brokers, ensembles: &ensembles, ..*files };
-    let deployment = Deployment::load(files, beside, findings)?;
-    let brokers = deployment.brokers(findings);
-    let ensemble = deployment.ensemble(&brokers, findings);
+    let loaded = Loaded::read(files, beside, findings)?;
+    let seen_by = |templates| Deployment::new(loaded.inventory.clone(), loaded.variables_for(templates), files);
+    let brokers = seen_by(files.brokers).brokers(findings);
+    let ensemble = seen_by(files.ensembles).ensemble(&brokers, findings);
     Some((brokers, ensemble))
 }
 
 impl<'a> Deployment<'a> {
-    fn load(files: &'a Files<'a>, beside: Beside<'_>, findings: &mut Findings) -> Option<Self> {
-        let mut inventory = Inventory::default();
-        let mut variables: Vec<(String, Variables)> = Vec::new();
-        let mut inventories = Vec::new();
-        for (file, text) in files.deployments {
-            if !is_yaml(file) && !is_variables(file) {
-                inventory.add_ini(file, text);
-                inventories.push(*file);
-                continue;
-            }
-            match node::documents(text) {
-                Ok(documents) if documents.iter().any(inventory::is_yaml) => {
-                    documents.iter().for_each(|document| inventory.add_yaml(file, document));
-                    inventories.push(*file);
-                }
-                Ok(documents) => variables.extend(documents.iter().map(|it| ((*file).to_owned(), all_variables(it)))),
-                Err((at, message)) => findings.error(Place { file, line: at.line }, message),
-            }
-        }
-        let mut found = Vec::new();
-        let mut look = |of: &str, name: String| {
-            let path = project::normal(&project::beside_of(of, &name));
-            let is_known = variables.iter().chain(&found).any(|(known, _)| *known == path);
-            let documents = || node::documents(&beside(&path)?).ok();
-            if !is_known && let Some(documents) = documents() {
-                found.extend(documents.iter().map(|it| (path.clone(), all_variables(it))));
-            }
-        };
-        for of in &inventories {
-            let groups = inventory.groups.iter().map(|group| ("group_vars", group.name.as_str()));
-            let hosts = inventory.hosts.iter().map(|host| ("host_vars", host.name.as_str()));
-            for (folder, name) in [("group_vars", "all")].into_iter().chain(groups).chain(hosts) {
-                for end in [".yml", ".yaml", "", "/"] {
-                    look(of, format!("{folder}/{name}{end}"));
-                    look(of, format!("../{folder}/{name}{end}"));
-                }
-            }
-        }
-        for (of, _) in files.brokers.iter().chain(files.ensembles).filter(|(_, text)| jinja::is_template(text)) {
-            for folder in ["../defaults/main", "../vars/main"] {
-                [".yml", ".yaml", "/"].iter().for_each(|end| look(of, format!("{folder}{end}")));
-            }
-        }
-        if let (Some((first, _)), names) = (found.first(), found.iter().map(|(path, _)| path.as_str())) {
-            let mut names: Vec<&str> = names.collect();
-            names.dedup();
-            let text = format!("variables of {} count too, as for Ansible", names.join(", "));
-            findings.assume(Place { file: first, line: 1 }, text);
-        }
-        found.append(&mut variables);
-        let is_enough = !inventory.hosts.is_empty() || !found.is_empty() && !files.brokers.is_empty();
-        is_enough.then(|| Self::new(inventory, found, files))
-    }
-
     fn new(mut inventory: Inventory, files: Vec<(String, Variables)>, templates: &'a Files<'a>) -> Self {
         let (mut defaults, mut others) = (Variables::new(), Variables::new());
         for (path, variables) in files {
@@ -290,9 +222,14 @@ impl<'a> Deployment<'a> {
                 None => self.told(host, role, index, findings),
             };
             let release = self.kafka(host);
-            sources.push(Source { machine: Some(host.to_owned()), is_counted: true, release, ..source });
+            sources.push(Source { machine: Some(self.machine(host).to_owned()), is_counted: true, release, ..source });
         }
         sources
+    }
+
+    /// The one name of the machine that an entry of the inventory stands for.
+    fn machine<'n>(&'n self, host: &'n str) -> &'n str {
+        self.aliases.get(host).map_or(host, String::as_str)
     }
 
     /// A template as a machine gets it.
@@ -378,7 +315,8 @@ impl<'a> Deployment<'a> {
                 let alone = || FIRST_CONTROLLER + at(&controllers).unwrap_or_default();
                 id(host, at(&brokers).unwrap_or_else(alone))
             };
-            let listed: Vec<String> = voters.iter().map(|host| format!("{}@{host}:9093", number(host))).collect();
+            let listed: Vec<String> =
+                voters.iter().map(|host| format!("{}@{}:9093", number(host), self.machine(host))).collect();
             let usual = match (role, voters.contains(&host)) {
                 (Role::Broker, true) => "broker,controller",
                 (Role::Broker, false) => "broker",
@@ -391,6 +329,7 @@ impl<'a> Deployment<'a> {
             properties.push(property("broker.id", id(host, index).to_string()));
             if !properties.iter().any(|property| property.key == "zookeeper.connect") {
                 let beside = if servers.is_empty() { brokers } else { servers };
+                let beside: Vec<&str> = beside.into_iter().map(|host| self.machine(host)).collect();
                 properties.push(property("zookeeper.connect", beside.join(",")));
             }
         }
@@ -436,7 +375,7 @@ impl<'a> Deployment<'a> {
             let is_known = |property: &&mut Property| self.known.contains_key(split_host(property.value.trim()).0);
             if listed.len() == servers.len() && !listed.iter().any(is_known) {
                 for (property, host) in listed.iter_mut().zip(&servers) {
-                    property.value = format!("{host}:{}", split_host(property.value.trim()).1);
+                    property.value = format!("{}:{}", self.machine(host), split_host(property.value.trim()).1);
                 }
             }
             return vec![source];
@@ -445,14 +384,14 @@ impl<'a> Deployment<'a> {
         let server = |(number, host): (usize, &&str)| {
             let names = ["zookeeper_id", "zk_id", "myid", "zookeeper_myid"];
             let id = names.iter().find_map(|name| self.known[*host].get(*name)?.as_usize()).unwrap_or(number);
-            Property { line, key: format!("server.{id}"), value: format!("{host}:2888:3888") }
+            Property { line, key: format!("server.{id}"), value: format!("{}:2888:3888", self.machine(host)) }
         };
         let ensembles = ensembles(&servers, brokers);
         let is_one = ensembles.len() == 1;
         let one = |servers: Vec<&str>| {
             let mut source = source.clone();
             match servers[..] {
-                [only] if !is_one => source.machine = Some(only.to_owned()),
+                [only] if !is_one => source.machine = Some(self.machine(only).to_owned()),
                 // Whom brokers connect to is its name.
                 [_] if brokers.iter().any(|broker| broker.value("zookeeper.connect").is_some()) => {}
                 _ => source.properties.extend((1..).zip(&servers).map(server)),
@@ -552,12 +491,6 @@ fn role(name: &str) -> Option<Role> {
     }
 }
 
-/// Variables of a file, or of the plays of a playbook.
-fn all_variables(node: &Node) -> Variables {
-    let Held::List(plays) = &node.value else { return inventory::variables(node) };
-    plays.iter().filter_map(|play| play.get("vars")).flat_map(inventory::variables).collect()
-}
-
 /// What Ansible finds out of a machine: each address is its name here.
 fn facts(host: &str) -> Variables {
     let address = || Value::from_pairs([("address", host)]);
@@ -582,25 +515,38 @@ fn facts(host: &str) -> Variables {
 
 /// Names and addresses by which machines are called besides: each that one machine has alone.
 fn aliases(known: &BTreeMap<String, Variables>) -> BTreeMap<String, String> {
-    let mut aliases: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+    // Entries that Ansible reaches in the same way are one machine, with a name for each thing that runs there.
+    let machine = |host: &'_ String| {
+        let way = way_to(&known[host]);
+        let first = known.iter().find(|(_, other)| way.is_some() && way_to(other) == way);
+        first.map_or(host, |(name, _)| name).clone()
+    };
+    let machines: BTreeMap<String, String> = known.keys().map(|host| (host.clone(), machine(host))).collect();
+    let mut aliases: BTreeMap<&str, BTreeSet<&String>> = BTreeMap::new();
     for (host, variables) in known {
         for (name, value) in variables {
-            let Some(text) = value.as_str() else { continue };
-            let is_address =
-                text.parse::<IpAddr>().is_ok_and(|address| !address.is_loopback() && !address.is_unspecified());
-            if (is_address || matches!(name.as_str(), "ansible_host" | "ansible_ssh_host")) && text != "localhost" {
-                let hosts = aliases.entry(text.to_owned()).or_default();
-                if !hosts.contains(&host.as_str()) {
-                    hosts.push(host);
-                }
+            let Some(text) = value.as_str().filter(|text| !is_local(text) && !known.contains_key(*text)) else {
+                continue;
+            };
+            let is_address = text.parse::<IpAddr>().is_ok_and(|address| !address.is_unspecified());
+            if is_address || ADDRESSES.contains(&name.as_str()) {
+                aliases.entry(text).or_default().insert(&machines[host]);
             }
         }
     }
-    let own = |(alias, hosts): (String, Vec<&str>)| match hosts[..] {
-        [host] if !known.contains_key(&alias) && !alias.starts_with("127.") => Some((alias, host.to_owned())),
-        _ => None,
-    };
-    aliases.into_iter().filter_map(own).collect()
+    let own = aliases.into_iter().filter(|(_, hosts)| hosts.len() == 1);
+    let own = own.filter_map(|(alias, mut hosts)| Some((alias.to_owned(), hosts.pop_first()?.clone())));
+    let mut aliases: BTreeMap<String, String> = own.collect();
+    aliases.extend(machines);
+    aliases
+}
+
+/// Address and port at which Ansible logs in, if the inventory names a machine by them.
+fn way_to(variables: &Variables) -> Option<(&str, Option<&Value>)> {
+    let address = ADDRESSES.iter().find_map(|name| variables.get(*name)?.as_str())?;
+    let port = ["ansible_port", "ansible_ssh_port"].iter().find_map(|name| variables.get(*name));
+    // Placeholders such as `x.x.x.x` are alike for machines that are not.
+    (address.parse::<IpAddr>().is_ok_and(|it| !it.is_loopback() && !it.is_unspecified())).then_some((address, port))
 }
 
 /// A variable's value with others put in; as it is where they are not known.

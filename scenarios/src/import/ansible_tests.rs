@@ -192,3 +192,46 @@ fn what_a_template_cannot_know_is_left_to_the_deployment() {
     let imported = read(&[inventory, ("server.properties.j2", template)], &[]).unwrap();
     assert_eq!(shape(&imported), "1 a@site, 2 b@site | zoo | 1 | fixed");
 }
+
+#[test]
+fn entries_with_one_address_are_one_machine_unless_their_ports_differ() {
+    let shared = INVENTORY.replace("10.1.0.", "10.1.1.");
+    let servers =
+        |inventory: &str| shape(&read(&[("hosts", inventory)], &[]).unwrap()).split(" | ").nth(1).unwrap().to_owned();
+    assert_eq!(servers(&shared), "log1 log2 log3");
+    assert_eq!(servers(&shared.replace("zoo3 ", "zoo3 ansible_port=2222 ")), "log1 log2 zoo3");
+}
+
+#[test]
+fn a_role_sees_its_own_defaults_those_of_roles_that_it_needs_and_the_files_of_plays() {
+    let inventory = INVENTORY.replace("kafka_version=2.8.1", "");
+    let named = [
+        ("hosts", inventory.as_str()),
+        ("site.yml", "- hosts: kafka\n  vars_files: [settings.yml]\n"),
+        ("roles/kafka/templates/server.properties.j2", TEMPLATE),
+        (
+            "roles/zookeeper/templates/zoo.cfg.j2",
+            "dataDir=/d\ninitLimit=9\ntickTime={{ tick }}\nsyncLimit={{ replicas }}\n",
+        ),
+    ];
+    let others = [
+        ("roles/kafka/defaults/main.yml", "port: 9092\nreplicas: 2\n"),
+        ("roles/kafka/meta/main.yml", "dependencies: [{role: base}]\n"),
+        ("roles/base/tasks/main.yml", "- include_role: {name: archive}\n- import_role: {name: kafka}\n"),
+        ("roles/archive/defaults/main.yml", "kafka_version: 2.8.2\nreplicas: 1\n"),
+        ("roles/zookeeper/defaults/main.yml", "replicas: 7\n"),
+        ("settings.yml", "tick: 1500\n"),
+    ];
+    let imported = read(&named, &others).unwrap();
+    assert!(shape(&imported).ends_with("| 2 | 2.8.2"), "{}", shape(&imported));
+    let config = &imported.cluster.zookeeper.config;
+    assert_eq!((config.tick_time, config.sync_limit), (1500, 7));
+}
+
+#[test]
+fn a_variable_without_a_value_is_none() {
+    let template = format!("{TEMPLATE}{{% if more is not none %}}\nnum.partitions=9\n{{% endif %}}\n");
+    let named =
+        [("hosts", INVENTORY), ("server.properties.j2", &template), ("all.yml", "port: 1\nreplicas: 1\nmore:\n")];
+    assert_eq!(read(&named, &[]).unwrap().cluster.kafka.brokers[0].config.num_partitions, 1);
+}

@@ -105,7 +105,8 @@ impl<'a> Reader<'a, '_> {
     fn service(&mut self, name: &str, line: usize, layers: &[&'a Node]) -> Container {
         let text = |field: &str| text_of(layers, field).map(|text| fill(text, &self.variables));
         let image = Image::new(text("image").unwrap_or_default());
-        let built = Built::find(layers, &image, &self.variables, self.beside);
+        let builders: Vec<&Node> = layers.iter().copied().chain(self.builder(layers)).collect();
+        let built = Built::find(&builders, &image, &self.variables, self.beside);
         let image = built.as_ref().and_then(Built::base).unwrap_or(image);
         let deployed = layers.iter().find_map(|node| node.get("deploy")?.text("replicas"));
         let replicas = deployed.map(|count| fill(count, &self.variables)).or_else(|| text("scale"));
@@ -162,6 +163,13 @@ impl<'a> Reader<'a, '_> {
             container.read_variables(self.findings);
         }
         container
+    }
+
+    /// The service that builds the image of this one.
+    fn builder(&self, layers: &[&Node]) -> Option<&'a Node> {
+        let image = text_of(layers, "image")?;
+        let all = self.project.parts.iter().filter_map(|part| services(&part.node)).flat_map(Node::entries);
+        all.map(|(_, node)| node).find(|node| node.get("build").is_some() && node.text("image") == Some(image))
     }
 
     /// What is said of a service, by the last file first, and of those that it extends.
@@ -256,13 +264,26 @@ impl<'a> Reader<'a, '_> {
                 continue;
             };
             for name in names.iter().filter(|name| !name.is_empty()) {
-                let Some(text) = (self.beside)(name) else { continue };
+                let Some((name, text)) = self.on_host(name, line) else { continue };
                 if let Some(mounted) = Mounted::read(line, name, &text, self.findings) {
                     return Some(Mounted { merges: to == APACHES_CONFIG, ..mounted });
                 }
             }
         }
         None
+    }
+
+    /// A file by its path on the machine that runs the containers. A whole path may lead into the project as it lies there.
+    fn on_host<'p>(&mut self, path: &'p str, line: usize) -> Option<(&'p str, String)> {
+        if let Some(text) = (self.beside)(path) {
+            return Some((path, text));
+        }
+        let ends = path.match_indices('/').map(|(at, _)| &path[at + 1..]);
+        let mut ends = ends.filter(|end| path.starts_with(['/', '~', '$']) && end.contains('/'));
+        let (end, text) = ends.find_map(|end| Some((end, (self.beside)(end)?)))?;
+        self.findings
+            .assume(Place { file: self.project.name(), line }, format!("`{path}` is `{end}` beside this file"));
+        Some((end, text))
     }
 
     /// The configuration that is copied into a service's image. Variables change it, where there are any.

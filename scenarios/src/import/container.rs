@@ -1,6 +1,7 @@
 //! Containers that run Kafka and ZooKeeper: what image, variables, command and mounted files make of a process's options.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
 use super::brokers::is_modelled;
 use super::command;
@@ -8,8 +9,8 @@ use super::images::Image;
 use super::properties::Property;
 use super::release::Named;
 use super::several::File;
-use super::source::{Source, is_open};
-use super::{Findings, Kind, Place, kind, programs, variables, written};
+use super::source::{Source, is_open, with_variables};
+use super::{Findings, Kind, Place, kind, programs, project, variables, written};
 
 /// The most containers of one description.
 const MAX_REPLICAS: usize = 1_000;
@@ -164,15 +165,29 @@ pub(super) const IN_VAIN: &str =
 /// Gives property files to the containers that have their settings in their image, or in a config map that is in none of the files.
 pub(super) fn settle(containers: &mut [Container], files: &[File<'_>], findings: &mut Findings) {
     for of in [Kind::Broker, Kind::Ensemble] {
-        let files: Vec<&File<'_>> = files.iter().filter(|(name, text)| kind(name, text) == Some(of)).collect();
-        let mut open: Vec<&mut Container> = containers.iter_mut().filter(|container| container.is_open(of)).collect();
+        let is_mounted = |name: &str| {
+            let mut mounted = containers.iter().filter_map(|container| container.mounted.as_ref());
+            mounted.any(|mounted| Path::new(name).ends_with(project::normal(&mounted.source.file)))
+        };
+        let is_left = |(name, text): &&File<'_>| kind(name, text) == Some(of) && !is_mounted(name);
+        let files: Vec<&File<'_>> = files.iter().filter(is_left).collect();
+        // Where all have settings, a file is what the variables of an image of one's own change.
+        let merges = of == Kind::Broker && !containers.iter().any(|container| container.is_open(of));
+        let takes =
+            |it: &Container| it.is_open(of) || merges && it.is_broker() && it.image.is_own() && it.mounted.is_none();
+        let mut open: Vec<&mut Container> = containers.iter_mut().filter(|container| takes(container)).collect();
         if let (Some((file, _)), true) = (files.first(), open.is_empty()) {
             findings.error(Place { file, line: 1 }, IN_VAIN);
         }
+        // A script that is named beside a file changes it before the server starts.
+        let has_file = files.iter().any(|(_, text)| !written::is_script(text));
+        let (scripts, files): (Vec<&File<'_>>, Vec<_>) =
+            files.into_iter().partition(|(_, text)| has_file && written::is_script(text));
         // One file is that of all, and the last one that of the rest.
         let files = files.iter().chain(std::iter::repeat_n(files.last(), open.len()).flatten());
         for (container, (name, text)) in open.iter_mut().zip(files) {
-            container.mounted = Mounted::read(container.line, name, text, findings);
+            container.mounted = Mounted::read(container.line, name, text, findings).map(|it| Mounted { merges, ..it });
+            container.prepared.extend(scripts.iter().flat_map(|(_, script)| ["\n", script]));
         }
     }
 }
@@ -192,8 +207,13 @@ pub(super) fn sources(
                 if matches!(container.replicas, Replicas::Ordinals(_)) {
                     // An image may have a word of its own for the pod's number.
                     let is_word = |value: &str| !value.contains(|c: char| c.is_ascii_digit());
+                    // Or it replaces the id in the one file that all of its pods have.
+                    let is_replaced = matches!(container.replicas, Replicas::Ordinals(2..))
+                        && container.image.is_own()
+                        && container.mounted.is_some();
                     let is_id = |p: &&mut Property| {
-                        matches!(p.key.as_str(), "broker.id" | "node.id") && (is_open(&p.value) || is_word(&p.value))
+                        matches!(p.key.as_str(), "broker.id" | "node.id")
+                            && (is_replaced || is_open(&p.value) || is_word(&p.value))
                     };
                     let ids = source.properties.iter_mut().filter(is_id);
                     let added = |value: &str| match is_open(value) {
@@ -418,13 +438,33 @@ impl Container {
 
     /// Whether a variable of an image of somebody's own making says where ZooKeeper is.
     fn is_own_connect(&self, variable: &str) -> bool {
-        let names = ["ZOOKEEPER_CONNECT", "ZK_CONNECT", "ZOOKEEPER_HOSTS", "ZK_HOSTS", "ZOOKEEPER_URL", "ZOOKEEPER"];
+        let names = [
+            "ZOOKEEPER_CONNECT",
+            "ZOOKEEPER_CONNECTION_STRING",
+            "ZK_CONNECT",
+            "ZOOKEEPER_HOSTS",
+            "ZK_HOSTS",
+            "ZOOKEEPER_URL",
+            "ZOOKEEPER",
+        ];
         self.is_named_broker() && names.iter().any(|name| variable.ends_with(name))
+    }
+
+    /// Programs around Kafka are told where ZooKeeper is, too. Only a broker is told who it is, or where it listens.
+    fn is_around_kafka(&self) -> bool {
+        let is_of_broker = |(name, ..): &(String, String, usize)| {
+            let option = name.trim_start_matches("KAFKA_").trim_start_matches("CFG_");
+            ["BROKER_ID", "NODE_ID", "LISTENERS", "ADVERTISED_"].iter().any(|start| option.starts_with(start))
+        };
+        [self.image.program(), &self.name].into_iter().any(programs::is_around_kafka)
+            && self.mounted.is_none()
+            && !command::starts_server(&self.command)
+            && !self.environment.iter().any(is_of_broker)
     }
 
     pub(super) fn is_broker(&self) -> bool {
         let is_mounted = self.mounted.as_ref().is_some_and(|mounted| mounted.kind == Kind::Broker);
-        let is_other = self.is_tool() || command::starts_zookeeper_alone(&self.command);
+        let is_other = self.is_tool() || self.is_around_kafka() || command::starts_zookeeper_alone(&self.command);
         (self.connects() || self.is_kraft() || is_mounted) && !is_other
     }
 
@@ -450,22 +490,28 @@ impl Container {
             || self.mounted.as_ref().is_some_and(|mounted| mounted.kind == Kind::Ensemble)
     }
 
+    /// Images of one's own put their variables into the placeholders of their file.
+    fn filled(&self, mounted: &Mounted) -> Source {
+        let mut source = mounted.source.clone();
+        if self.image.is_own() {
+            let variables = variables::of(&self.environment);
+            let open = source.properties.iter_mut().filter(|property| is_open(&property.value));
+            open.for_each(|property| property.value = with_variables(&property.value, &variables));
+        }
+        source
+    }
+
     /// What the process reads: the file that is mounted, with the variables on top where the image does so, or the variables alone.
     fn source(&self, own: Vec<Property>, aliases: &BTreeMap<String, String>) -> Source {
         let mut source = match &self.mounted {
             Some(mounted) if (mounted.merges || self.image.merges()) && !own.is_empty() => {
                 let at_mount = |property: &Property| Property { line: mounted.line, ..property.clone() };
-                let mut properties: Vec<Property> = mounted.source.properties.iter().map(at_mount).collect();
+                let mut properties: Vec<Property> = self.filled(mounted).properties.iter().map(at_mount).collect();
                 properties.extend(own);
                 Source::new(&self.file, self.line, properties)
             }
             Some(mounted) => {
-                let mut source = mounted.source.clone();
-                if self.image.is_own() {
-                    let variables = variables::of(&self.environment);
-                    let open = source.properties.iter_mut().filter(|property| property.value.contains('$'));
-                    open.for_each(|property| property.value = variables::fill(&property.value, &variables));
-                }
+                let mut source = self.filled(mounted);
                 // One file for several brokers leaves their ids to whoever starts them.
                 let ids = ["broker.id", "node.id"].into_iter().filter(|key| source.value(key).is_none());
                 let ids = ids.filter_map(|key| own.iter().rfind(|property| property.key == key).cloned());
@@ -522,7 +568,9 @@ impl Container {
             properties.iter_mut().for_each(|property| property.value = property.value.replace("\\@", "@"));
         }
         let named = || self.environment.iter().find(|(name, ..)| name.eq_ignore_ascii_case("KAFKA_VERSION"));
-        let release = self.image.kafka().or_else(|| Named::parse(&named()?.1));
+        let (tagged, named) = (self.image.kafka(), named().and_then(|(_, version, _)| Named::parse(version)));
+        // The tag of an image of one's own may count its builds.
+        let release = if self.image.is_own() { named.or(tagged) } else { tagged.or(named) };
         Source { release, ..self.source(properties, aliases) }
     }
 

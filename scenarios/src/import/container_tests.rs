@@ -342,3 +342,97 @@ fn a_script_that_is_mounted_names_the_brokers_file() {
     let imported = imported(descriptions(&[("compose.yaml", &text)], &beside, &Answers::default()));
     assert_eq!(imported.cluster.kafka.brokers.len(), 2);
 }
+
+fn ids(imported: &ImportedCluster) -> Vec<i32> {
+    imported.cluster.kafka.brokers.iter().map(|broker| broker.id.0).collect()
+}
+
+#[test]
+fn the_last_of_two_keys_counts_and_knowing_zookeeper_makes_no_broker() {
+    let compose = "
+services:
+  zoo: {image: zookeeper}
+  kafka:
+    image: confluentinc/cp-kafka
+    environment:
+    environment: {KAFKA_BROKER_ID: 1, KAFKA_ZOOKEEPER_CONNECT: zoo}
+  mirror-site: {image: confluentinc/cp-kafka, environment: {KAFKA_BROKER_ID: 2, KAFKA_ZOOKEEPER_CONNECT: zoo}}
+  worker: {image: confluentinc/cp-kafka-connect, environment: {KAFKA_ZOOKEEPER_CONNECT: zoo}}
+  consumer: {build: app, environment: {KAFKA_ZOOKEEPER_CONNECT: zoo}}
+";
+    assert_eq!(ids(&read(compose)), [1, 2]);
+}
+
+#[test]
+fn a_script_that_is_named_changes_the_file_beside_it() {
+    let script = "#!/bin/sh\nsed -i \"s+^broker.id=.*+broker.id=${HOSTNAME##*-}+\" server.properties\n";
+    let brokers = [("server.properties", "broker.id=1\nzookeeper.connect=zoo\n"), ("start.sh", script)];
+    let set = stateful_set(3, "", "");
+    let files = Files { brokers: &brokers, descriptions: &[("set.yaml", &set)], ..Files::default() };
+    assert_eq!(ids(&clusters(&files, &|_| None, &Answers::default()).unwrap().clusters[0].1), [0, 1, 2]);
+}
+
+#[test]
+fn a_file_that_is_named_counts_below_the_variables_of_an_own_image() {
+    let brokers = [("server.properties", "broker.id=0\nzookeeper.connect=localhost\nnum.partitions=7\n")];
+    let set = stateful_set(2, "          env: [{name: ZOOKEEPER_CONNECT, value: zoo}]", "");
+    let files = Files { brokers: &brokers, descriptions: &[("set.yaml", &set)], ..Files::default() };
+    let imported = clusters(&files, &|_| None, &Answers::default()).unwrap().clusters.remove(0).1;
+    assert_eq!((ids(&imported), imported.cluster.kafka.brokers[1].config.num_partitions), (vec![0, 1], 7));
+    assert!(imported.topology.host("zoo").is_some());
+}
+
+#[test]
+fn a_file_that_is_mounted_by_a_path_of_another_machine_is_found_and_may_be_named() {
+    let compose =
+        "services: {kafka: {image: bitnami/kafka, volumes: ['~/work/conf/server.properties:/c/server.properties']}}";
+    let file = ("conf/server.properties", "broker.id=7\nzookeeper.connect=zoo\n");
+    let beside = |path: &str| (path == file.0).then(|| file.1.to_owned());
+    for brokers in [&[][..], &[file]] {
+        let files = Files { brokers, descriptions: &[("compose.yaml", compose)], ..Files::default() };
+        assert_eq!(ids(&clusters(&files, &beside, &Answers::default()).unwrap().clusters[0].1), [7]);
+    }
+}
+
+#[test]
+fn what_kubectl_prints_is_read_and_mixed_releases_are_told() {
+    let item = |id: u8, release: &str| {
+        format!(
+            "- apiVersion: v1\n  kind: ReplicationController\n  metadata:\n    name: kafka{id}\n    note: '[\n      1\n    ]'\n  \
+             spec: {{template: {{spec: {{containers: [{{image: 'me/kafka:{release}', env: [{{name: KAFKA_BROKER_ID, value: {id}}}, \
+             {{name: ZOOKEEPER_CONNECTION_STRING, value: zoo}}]}}]}}}}}}\n"
+        )
+    };
+    let imported = read(&format!("apiVersion: v1\nkind: List\nitems:\n{}{}", item(1, "2.8.1"), item(2, "3.1.0")));
+    assert_eq!(ids(&imported), [1, 2]);
+    assert!(imported.remarks().concat().contains("although this one has 3.1.0"));
+}
+
+#[test]
+fn a_resource_that_a_script_applies_is_its_cluster() {
+    let script = "#!/bin/sh\ncat <<EOF | kubectl apply -f -\napiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata:\n  name: it\n\
+                  spec:\n  kafka:\n    replicas: $COUNT\n  zookeeper:\n    replicas: 1\nEOF\n";
+    assert!(super::is_setup("up.sh", script));
+    assert!(!super::is_setup("up.sh", &format!("{script}kubectl delete pod it-kafka-0\n")));
+    let imported = imported(descriptions(&[("up.sh", script)], &|_| None, &Answers::default()));
+    assert_eq!(ids(&imported), [0, 1, 2]);
+    assert!(imported.remarks().concat().contains("up.sh:9: `replicas` is filled in by the deployment; it is 3"));
+}
+
+#[test]
+fn later_values_go_before_earlier_ones_and_all_before_those_of_the_chart() {
+    let own = "brokers: 1\nconfigurationOverrides:\n  min.insync.replicas: 2\n  num.partition: 1\n";
+    let beside = |path: &str| (path == "charts/cp-kafka/values.yaml").then(|| own.to_owned());
+    let named = [("values.yaml", "cp-kafka: {brokers: 2}\n"), ("prod.yaml", "cp-kafka: {brokers: 4}\n")];
+    let imported = imported(descriptions(&named, &beside, &Answers::default()));
+    assert_eq!((ids(&imported).len(), imported.cluster.kafka.brokers[0].config.min_insync_replicas), (4, 2));
+    assert!(
+        imported.remarks()[0].starts_with("charts/cp-kafka/values.yaml:4: `num.partition`"),
+        "{:?}",
+        imported.remarks()
+    );
+    let descriptions = [("values.yaml", "replicaCount: 1\nzookeeper: {replicaCount: 1}\n")];
+    let files =
+        Files { descriptions: &descriptions, deployments: &[("prod.yaml", "replicaCount: 5\n")], ..Files::default() };
+    assert_eq!(ids(&clusters(&files, &|_| None, &Answers::default()).unwrap().clusters[0].1).len(), 5);
+}

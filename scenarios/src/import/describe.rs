@@ -3,7 +3,7 @@
 use super::copies::Copier;
 use super::separate::{self, Group};
 use super::several::File;
-use super::{Beside, Findings, Place, compose, confluent, container, helm, kubernetes, strimzi};
+use super::{Beside, Findings, Place, compose, confluent, container, helm, helm_values, kubernetes, strimzi};
 use crate::yaml::node::{self, Node, Value};
 
 /// How an encrypted value begins.
@@ -59,7 +59,7 @@ pub(super) fn read(
         }
         match node::documents(text) {
             Ok(nodes) if nodes.iter().all(is_nothing) => empty = empty.or(Some(file)),
-            Ok(nodes) => documents.extend(nodes.into_iter().map(|node| Document { file, node })),
+            Ok(nodes) => documents.extend(nodes.into_iter().flat_map(objects).map(|node| Document { file, node })),
             Err(_) if helm::is_template(text) => findings.error(
                 Place { file, line: 1 },
                 "a template of Helm is no YAML yet: name the chart's values, or what `helm template` prints",
@@ -92,9 +92,11 @@ pub(super) fn read(
     } else if has(confluent::is_its) {
         let (brokers, ensemble) = confluent::read(&documents, beside, findings);
         (brokers, ensemble, Vec::new(), Lines::default())
-    } else if let Some(values) = documents.iter().find(|document| helm::is_values(&document.node)) {
-        let (brokers, ensemble) = helm::read(values, findings);
-        (brokers, ensemble, Vec::new(), Lines::default())
+    } else if has(helm::is_values)
+        && let Some((node, lines)) = helm_values::together(files, beside)
+    {
+        let (brokers, ensemble) = helm::read(&Document { file: files[0].0, node }, findings);
+        (brokers, ensemble, Vec::new(), lines)
     } else if has(compose::is_compose) {
         compose::read(files, own, beside, findings)
     } else if has(kubernetes::is_workload) {
@@ -107,6 +109,14 @@ pub(super) fn read(
     };
     let is_copied = !copiers.is_empty() || are_several;
     Read { groups: separate::clusters(brokers, ensemble, is_copied), copiers, lines }
+}
+
+/// The objects of a list, as `kubectl get -o yaml` prints it; any other document itself.
+fn objects(document: Node) -> Vec<Node> {
+    match document.get("items").filter(|_| document.text("kind") == Some("List")) {
+        Some(items) => items.items().to_vec(),
+        None => vec![document],
+    }
 }
 
 /// What is said of a file that is none of those.

@@ -23,12 +23,19 @@ impl Directory {
         }
         let Some(first) = brokers.first().filter(|_| !zoo.is_damaged) else { return Self::default() };
         let place = first.source.place("zookeeper.connect");
+        tell_chroots(brokers, findings);
         // Brokers that name one server each, and all the same file: one server under several names.
         let is_alone = zoo.files == 1 && brokers.iter().all(|broker| broker.connect.len() == 1);
         if zoo.servers.is_empty() {
             let known = endpoints.iter().find(|endpoint| endpoint.is_known()).or(endpoints.first());
             let known: Vec<Endpoint> = known.into_iter().cloned().collect();
             list_servers(if is_alone { &known } else { &endpoints }, place, zoo, findings);
+        }
+        if let ([server], [endpoint]) = (&mut zoo.servers[..], &endpoints[..])
+            && server.host.is_empty()
+        {
+            // `server.1=0.0.0.0`: the only one is where brokers look for it.
+            server.host.clone_from(&endpoint.host);
         }
         if !zoo.servers.iter().any(|server| is_local(&server.host)) {
             // Each broker means the server on its own machine.
@@ -148,6 +155,22 @@ impl ZooCfg {
     /// The ports at which a server takes clients; none if its file leaves them open.
     fn ports(&self, server: usize) -> Vec<u16> {
         self.servers[server].client_port.map_or_else(|| self.client_ports.clone(), |port| vec![port])
+    }
+}
+
+/// Brokers below different paths of one ensemble do not see each other, which is mostly a slip.
+fn tell_chroots(brokers: &[BrokerFile], findings: &mut Findings) {
+    let mut chroots = brokers.iter().filter_map(|broker| {
+        let connect = broker.source.value("zookeeper.connect")?;
+        Some((broker, connect.find('/').map_or("/", |at| &connect[at..])))
+    });
+    let Some((first, usual)) = chroots.next() else { return };
+    if let Some((other, own)) = chroots.find(|(_, own)| *own != usual) {
+        let text = format!(
+            "the brokers are one cluster; as it stands they are not, since `zookeeper.connect` has the path `{own}` here, and `{usual}` at broker {}",
+            first.config.broker_id
+        );
+        findings.assume(other.source.place("zookeeper.connect"), text);
     }
 }
 

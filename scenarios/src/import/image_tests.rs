@@ -124,3 +124,19 @@ fn an_empty_file_does_no_harm_beside_others() {
     assert!(read(&[("a.yaml", "# later\n"), ("compose.yaml", kafka)]).is_ok());
     assert!(read(&[("a.yaml", "# later\n")]).unwrap_err()[0].message.contains("the file is empty"));
 }
+
+#[test]
+fn an_image_that_one_service_builds_fills_in_its_placeholders_for_all() {
+    let compose = "
+services:
+  one: {build: image, image: 'me/kafka:1.0', environment: {ID: 1, COPIES: 2}}
+  two: {image: 'me/kafka:1.0', environment: {ID: 2, COPIES: 2}}
+";
+    let dockerfile = "FROM debian\nARG KAFKA_VERSION=2.8.0\nCOPY server.properties /opt/server.properties\n";
+    let file =
+        "broker.id=@@@ID@@@\nzookeeper.connect=zoo\ndefault.replication.factor={{ COPIES }}\nnum.partitions=%%OPEN%%\n";
+    let imported = read(compose, &[("image/Dockerfile", dockerfile), ("image/server.properties", file)]);
+    let kafka = &imported.cluster.kafka;
+    let brokers: Vec<_> = kafka.brokers.iter().map(|it| (it.id.0, it.config.default_replication_factor)).collect();
+    assert_eq!((brokers, kafka.version.as_str()), (vec![(1, 2), (2, 2)], "2.8.0"));
+}

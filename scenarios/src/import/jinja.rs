@@ -33,6 +33,8 @@ pub(super) fn environment() -> Environment<'static> {
         Some(text) => matches!(text.to_lowercase().as_str(), "yes" | "true" | "on" | "1"),
         None => value.is_true(),
     });
+    // A null of YAML is read as an empty text.
+    environment.add_test("none", |value: &Value| value.is_none() || value.as_str() == Some(""));
     environment.add_filter("ternary", |value: &Value, yes: Value, no: Value| if value.is_true() { yes } else { no });
     environment.add_filter("mandatory", |value: Value| value);
     environment.add_filter("dict2items", |map: &Value| -> Result<Value, Error> {

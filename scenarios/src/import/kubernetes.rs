@@ -20,8 +20,9 @@ const MAX_NAME: usize = 256;
 
 /// Whether a YAML document runs containers.
 pub(super) fn is_workload(document: &Node) -> bool {
-    document.text("kind").is_some_and(|kind| matches!(kind, "StatefulSet" | "Deployment" | "DaemonSet" | "Pod"))
-        && document.text("apiVersion").is_some()
+    document.text("kind").is_some_and(|kind| {
+        matches!(kind, "StatefulSet" | "Deployment" | "DaemonSet" | "ReplicaSet" | "ReplicationController" | "Pod")
+    }) && document.text("apiVersion").is_some()
 }
 
 /// The brokers and the ZooKeeper servers among the containers of all documents.

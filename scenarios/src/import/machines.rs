@@ -42,7 +42,8 @@ pub(super) fn of_brokers(brokers: &[BrokerFile], zoo: &ZooCfg, findings: &mut Fi
 
 /// The name of each ZooKeeper server's machine.
 pub(super) fn of_servers(zoo: &ZooCfg, brokers: &[String], findings: &mut Findings) -> Vec<String> {
-    let alone = brokers.first().filter(|_| zoo.servers.len() == 1 && !brokers.iter().any(|name| is_local(name)));
+    let is_one_machine = zoo.servers.len() == 1 || brokers.iter().all(|name| *name == brokers[0]);
+    let alone = brokers.first().filter(|_| is_one_machine && !brokers.iter().any(|name| is_local(name)));
     let local = alone.cloned().unwrap_or_else(|| LOCALHOST.to_owned());
     if let Some(server) = zoo.servers.iter().find(|s| is_local(&s.host) && brokers.iter().any(|name| *name != local)) {
         findings.assume(server.place(), format!("the {} at `{}` runs on `{local}`", zoo.called, server.host));
@@ -76,7 +77,10 @@ fn beside_zookeeper(
 fn share_a_machine(brokers: &[&BrokerFile], zoo: &ZooCfg) -> bool {
     let ports: BTreeSet<u16> = brokers.iter().map(|broker| broker.endpoint.port).collect();
     let racks: BTreeSet<_> = brokers.iter().map(|broker| broker.config.rack.as_ref().map(|rack| &rack.0)).collect();
-    let reachable = ports.len() == brokers.len() && brokers.iter().all(|broker| is_local(&broker.endpoint.host));
+    // Only who shares a machine needs a port of its own.
+    let names_none = |broker: &BrokerFile| brokers.len() > 1 && !broker.endpoint.is_known() && !broker.is_template();
+    let is_here = |broker: &&BrokerFile| is_local(&broker.endpoint.host) || names_none(broker);
+    let reachable = ports.len() == brokers.len() && brokers.iter().all(is_here);
     let around_zookeeper = brokers.iter().all(|broker| is_beside_zookeeper(broker))
         && zoo.servers.iter().all(|server| is_local(&server.host));
     racks.len() == 1 && (reachable || around_zookeeper)

@@ -5,6 +5,7 @@
 
 mod address;
 mod ansible;
+mod ansible_files;
 mod answers;
 mod brokers;
 mod built;
@@ -20,6 +21,7 @@ mod dockerfile;
 mod ensemble;
 mod folders;
 mod helm;
+mod helm_values;
 mod images;
 mod inventory;
 mod jinja;
@@ -209,13 +211,13 @@ pub fn is_values_of_known_chart(text: &str) -> bool {
 /// What a file configures, by its options and, for YAML, by its name; `None` for other files.
 pub fn kind(file: &str, text: &str) -> Option<Kind> {
     if is_yaml(file) {
-        let is_of_ansible = describe::is_unknown(&as_meant(text), ansible::is_its);
+        let is_of_ansible = describe::is_unknown(&as_meant(text), ansible_files::is_its);
         return Some(if is_of_ansible { Kind::Deployment } else { Kind::Description });
     }
-    if scripts::as_compose(text).is_some() {
+    if scripts::as_description(text).is_some() {
         return Some(Kind::Description);
     }
-    if inventory::is_ini(text) || ansible::is_variables(file) {
+    if inventory::is_ini(text) || ansible_files::is_variables(file) {
         return Some(Kind::Deployment);
     }
     let (properties, _) = properties::read(file, &written::as_file(text));
@@ -224,9 +226,13 @@ pub fn kind(file: &str, text: &str) -> Option<Kind> {
     let is_of_tools = || has(&["zookeeper.ssl."]) && properties.iter().all(|it| it.key.starts_with("zookeeper."));
     let is_named =
         |alias: &str| properties.iter().any(|property| property.key == format!("{}.bootstrap.servers", alias.trim()));
+    // ZooKeeper ignores a stray `log.dirs`, and no broker starts without a way to its cluster.
+    let is_of_servers = has(&["dataDir"]) && !has(&["zookeeper.connect", "process.roles"]);
     let clusters = properties.iter().find(|property| property.key == "clusters");
     if clusters.is_some_and(|list| list.value.split([',', ' ']).any(is_named)) {
         Some(Kind::MirrorMaker)
+    } else if is_of_servers {
+        Some(Kind::Ensemble)
     } else if has(&["broker.id", "log.dirs", "process.roles"])
         || has(&["zookeeper.connect", "listeners"]) && !has(AROUND_KAFKA) && !is_of_tools()
     {
@@ -260,6 +266,9 @@ fn import(
     if brokers.is_empty() {
         let file = ensemble.first().map_or("", |source| &source.file);
         findings.error(Place { file, line: 1 }, "no server.properties file is given");
+    }
+    if answers.kafka.is_none() {
+        release::tell_mixed(&brokers, &mut findings);
     }
     let brokers = kraft::before_kraft(brokers, answers, &mut findings);
     if brokers.iter().any(kraft::is_kraft) {
@@ -465,6 +474,8 @@ impl Findings {
         let Self { mut errors, not_modelled, mut assumptions, .. } = self;
         assumptions.splice(0..0, filled_in);
         errors.sort();
+        // One template may be wrong for many machines.
+        errors.dedup();
         let answers = answers.clone();
         let imported = ImportedCluster { topology, cluster, not_modelled, assumptions, answers };
         if errors.is_empty() { Ok(imported) } else { Err(errors) }

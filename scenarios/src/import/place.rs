@@ -31,7 +31,7 @@ pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, fin
         ..Topology::default()
     };
     let some_have_racks = brokers.iter().any(|broker| broker.config.rack.is_some());
-    let (mut sites, mut hosts) = (Vec::new(), Vec::new());
+    let (mut sites, mut hosts, mut parts) = (Vec::new(), Vec::new(), Vec::new());
     for (index, (broker, machine)) in brokers.iter().zip(&broker_machines).enumerate() {
         let place = broker.source.place("broker.rack");
         let rack = broker.config.rack.as_ref().map(|rack| rack.0.as_str());
@@ -45,13 +45,16 @@ pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, fin
             by => by.name(machine, (index, brokers.len()), 0, place, findings),
         };
         let site = find_or_add_site(&site, &mut sites, &mut topology);
-        let shared = host(machine, &topology).filter(|host| topology.hosts[usize::from(host.0)].site == site);
-        hosts.push(shared.unwrap_or_else(|| add_host(machine, site, &mut topology)));
+        hosts.push(host_in(site, machine, &mut parts, &mut topology));
     }
     tell_shared(brokers, &hosts, &topology, findings);
     let mut servers = Vec::new();
     for (index, machine) in server_machines.iter().enumerate() {
-        servers.push(host(machine, &topology).unwrap_or_else(|| {
+        // An ensemble on one machine stands for one on several, as brokers there do.
+        let is_spread = matches!(answers.sites, Sites::Spread(_))
+            && server_machines.len() > 1
+            && server_machines.iter().all(|other| is_same(other, machine));
+        servers.push(host(machine, &topology).filter(|_| !is_spread).unwrap_or_else(|| {
             let place = zoo.servers[index].place();
             let site = match answers.sites {
                 Sites::Rack => {
@@ -62,7 +65,7 @@ pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, fin
                     find_or_add_site(&name, &mut sites, &mut topology)
                 }
             };
-            add_host(machine, site, &mut topology)
+            host_in(site, machine, &mut parts, &mut topology)
         }));
     }
     link(&mut topology, brokers, answers, findings);
@@ -136,6 +139,18 @@ fn find_or_add_site(name: &str, named: &mut Vec<String>, topology: &mut Topology
 
 fn host(machine: &str, topology: &Topology) -> Option<HostId> {
     topology.host_ids().find(|host| is_same(topology.host_name(*host), &word(machine)))
+}
+
+/// The host of a machine in a site. A machine whose processes stand in several sites has one in each; `parts` has those made so far.
+fn host_in<'a>(site: SiteId, machine: &'a str, parts: &mut Vec<(&'a str, HostId)>, topology: &mut Topology) -> HostId {
+    let is_it =
+        |(name, host): &&(&str, HostId)| is_same(name, machine) && topology.hosts[usize::from(host.0)].site == site;
+    if let Some((_, host)) = parts.iter().find(is_it) {
+        return *host;
+    }
+    let host = add_host(machine, site, topology);
+    parts.push((machine, host));
+    host
 }
 
 fn add_host(name: &str, site: SiteId, topology: &mut Topology) -> HostId {

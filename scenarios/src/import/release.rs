@@ -8,8 +8,9 @@ use models::kafka::release::KafkaRelease;
 use models::options::OptionValue;
 use models::release::Release;
 
-use super::AnyKafka;
 use super::brokers::modelled_protocol;
+use super::source::Source;
+use super::{AnyKafka, Findings};
 
 /// What runs according to a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,6 +43,18 @@ impl Named {
     pub(super) fn remark(&self, release: impl fmt::Display) -> String {
         let unknown = self.unknown.as_ref().map(|name| format!("; {name}, which the files name, is not known here"));
         format!("Kafka {release} runs, with its known defects{}", unknown.unwrap_or_default())
+    }
+}
+
+/// A cluster runs one release here, that of its first broker.
+pub(super) fn tell_mixed(brokers: &[Source], findings: &mut Findings) {
+    let mut named = brokers.iter().filter_map(|source| Some((source, source.release.as_ref()?.release)));
+    let Some((_, first)) = named.next() else { return };
+    if let Some((source, other)) = named.find(|(_, other)| *other != first) {
+        findings.assume(
+            source.place(""),
+            format!("all brokers run the release of the first, although this one has {other}"),
+        );
     }
 }
 

@@ -1,4 +1,4 @@
-//! Scripts that start containers with `docker run`, put as the docker-compose file that would start the same.
+//! Scripts that start a cluster with `docker run` or `kubectl apply`, put as the file that would start the same.
 
 use serde_json::{Value, json};
 
@@ -23,8 +23,31 @@ const PLAIN: &[&str] = &[
     "--with-registry-auth",
 ];
 
+/// What a script starts, as manifests or as a compose file. `None` if no server is among it.
+pub(super) fn as_description(text: &str) -> Option<String> {
+    as_manifests(text).or_else(|| as_compose(text))
+}
+
+/// The here-documents that go to Kubernetes, each on its own lines, if an operator's resource `Kafka` is among them.
+fn as_manifests(text: &str) -> Option<String> {
+    let (mut manifests, mut end) = (String::new(), None);
+    for line in text.lines() {
+        match (end, line.split_once("<<")) {
+            (Some(word), _) if line.trim() == word => end = None,
+            (Some(_), _) => manifests.push_str(line),
+            (None, Some((_, rest))) if line.split_whitespace().any(|word| matches!(word, "kubectl" | "oc")) => {
+                end = rest.split(|c: char| !c.is_alphanumeric() && c != '_').find(|word| !word.is_empty());
+                manifests.push_str("---");
+            }
+            (None, _) => {}
+        }
+        manifests.push('\n');
+    }
+    manifests.lines().any(|line| line.trim() == "kind: Kafka").then_some(manifests)
+}
+
 /// The compose file; each service stands on the line on which its container is started. `None` if no broker is among them.
-pub(super) fn as_compose(text: &str) -> Option<String> {
+fn as_compose(text: &str) -> Option<String> {
     if !["docker", "podman", "nerdctl"].iter().any(|program| text.contains(program)) {
         return None;
     }
@@ -52,7 +75,7 @@ pub(super) fn as_compose(text: &str) -> Option<String> {
 /// Whether a script does nothing to a cluster after it has started it.
 pub(super) fn only_starts(text: &str) -> bool {
     let (started, last) = containers_started(text);
-    started.iter().any(|(line, _)| *line >= last)
+    last == 0 || started.iter().any(|(line, _)| *line >= last)
 }
 
 /// What `run [FLAGS] IMAGE [COMMAND]` starts, and what that is called.

@@ -9,7 +9,8 @@ use super::mirror_maker::{self, Flows};
 use super::separate::{self, Group};
 use super::source::Source;
 use super::{
-    Answers, Beside, Findings, ImportError, ImportedCluster, Place, ansible, folders, import, is_yaml, project, scripts,
+    Answers, Beside, Findings, ImportError, ImportedCluster, Place, ansible, folders, import, is_values_of_known_chart,
+    is_yaml, project, scripts, written,
 };
 use crate::experiments::document::as_meant;
 use crate::netem::Netem;
@@ -68,7 +69,16 @@ pub fn clusters(files: &Files<'_>, beside: Beside<'_>, answers: &Answers) -> Res
     let Read { groups, copiers: found, lines } = if let Some((brokers, ensemble)) = deployed {
         Read { groups: separate::clusters(brokers, ensemble, are_several), ..Read::default() }
     } else if files.descriptions.is_empty() {
-        let (brokers, mut ensemble) = (sources(files.brokers, &mut findings), sources(files.ensembles, &mut findings));
+        let (mut brokers, mut ensemble) =
+            (sources(files.brokers, &mut findings), sources(files.ensembles, &mut findings));
+        if let ([(_, text)], [broker], []) = (files.brokers, &mut brokers[..], files.ensembles)
+            && written::is_script(text)
+            && broker.option("dataDir").is_some()
+        {
+            // One script writes both files.
+            let own = broker.properties.extract_if(.., |property| written::is_of_zookeeper(&property.key)).collect();
+            ensemble.push(Source::new(&broker.file, broker.end, own));
+        }
         folders::join(&brokers, &mut ensemble, &mut findings);
         // Of clusters without files MirrorMaker's own says enough.
         let has_none = brokers.is_empty() && are_several;
@@ -76,7 +86,11 @@ pub fn clusters(files: &Files<'_>, beside: Beside<'_>, answers: &Answers) -> Res
         Read { groups, ..Read::default() }
     } else {
         let own = [files.brokers, files.ensembles].concat();
-        describe::read(files.descriptions, &own, are_several, &of_first, &mut findings)
+        // A few values that change others say too little to be known by themselves.
+        let has_values = files.descriptions.iter().any(|(_, text)| is_values_of_known_chart(text));
+        let changes = files.deployments.iter().filter(|(file, _)| has_values && is_yaml(file));
+        let descriptions: Vec<File<'_>> = files.descriptions.iter().chain(changes).copied().collect();
+        describe::read(&descriptions, &own, are_several, &of_first, &mut findings)
     };
     copiers.extend(found);
     let is_in_vain =
@@ -101,7 +115,7 @@ pub fn clusters(files: &Files<'_>, beside: Beside<'_>, answers: &Answers) -> Res
 
 /// A text without the fence that it has from a page, or what a script starts.
 fn as_description<'a>(file: &str, text: &'a str) -> Cow<'a, str> {
-    let started = if is_yaml(file) { None } else { scripts::as_compose(text) };
+    let started = if is_yaml(file) { None } else { scripts::as_description(text) };
     started.map_or_else(|| as_meant(text), Cow::Owned)
 }
 

@@ -107,11 +107,31 @@ const PLACEHOLDERS: &[(&str, &str)] = &[
 /// Whether a value, or part of it, is left to whoever deploys the file: `${ID}`, `{{ id }}`, `<%= id %>`, `$ID`, `<id>`.
 pub(super) fn is_open(value: &str) -> bool {
     let marked = |(begin, end): &(&str, &str)| {
-        let inner = value.split_once(begin).and_then(|(_, rest)| rest.split_once(end));
+        let inner = value.split_once(begin).and_then(|(_, rest)| rest.trim_start_matches(begin).split_once(end));
         inner.is_some_and(|(inner, _)| inner.chars().any(|c| c.is_ascii_alphabetic()))
     };
     let variable = |(_, rest): (&str, &str)| rest.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');
-    PLACEHOLDERS.iter().any(marked) || value.split_once('$').is_some_and(variable)
+    // `[your host]`, which is neither a list nor an address of IPv6.
+    let bracketed = value.split_once('[').and_then(|(_, rest)| rest.split_once(']')).map(|(inner, _)| inner);
+    let is_asked = |inner: &str| !inner.contains([':', ',']) && inner.contains(|c: char| c.is_alphabetic() || c == '?');
+    bracketed.is_some_and(is_asked) || PLACEHOLDERS.iter().any(marked) || value.split_once('$').is_some_and(variable)
+}
+
+/// A value with the variables that its placeholders name, whatever marks stand around them: `@@NAME@@`, `{{ NAME }}`, `${NAME}`.
+pub(super) fn with_variables(value: &str, variables: &Variables) -> String {
+    let mut text = value.to_owned();
+    for (begin, end) in PLACEHOLDERS.iter().filter(|(begin, _)| !begin.starts_with('$')) {
+        let (mut plain, mut rest) = (String::new(), text.as_str());
+        while let Some((before, after)) = rest.split_once(begin)
+            && let Some((name, after)) = after.trim_start_matches(begin).split_once(end)
+            && variables.contains_key(name.trim())
+        {
+            plain.extend([before, "${", name.trim(), "}"]);
+            rest = after.trim_start_matches(end);
+        }
+        text = plain + rest;
+    }
+    fill(&text, variables)
 }
 
 /// The parts of a list. Commas of what a deployment fills in are none of the list's: `{{ hosts | join(',') }}`.
@@ -135,12 +155,25 @@ pub(super) fn is_open_number(value: &str) -> bool {
 
 #[test]
 fn placeholders_are_known_from_values() {
-    for open in
-        ["${ID}", "zk-{{ n }}:2181", "<%= id %>", "$BROKER_ID", "<id>", "__ID__", "@id@", "%ID%", "$(hostname)", "#ID#"]
-    {
+    for open in [
+        "${ID}",
+        "zk-{{ n }}:2181",
+        "<%= id %>",
+        "$BROKER_ID",
+        "<id>",
+        "__ID__",
+        "@id@",
+        "%ID%",
+        "$(hostname)",
+        "#ID#",
+        "@@@ID@@@",
+        "%%ID%%",
+        "[??]",
+        "[your host]:9092",
+    ] {
         assert!(is_open(open), "{open}");
     }
-    for value in ["", "1", "PLAINTEXT://kafka1:9092", "a@b", "5$", "/var/lib/kafka_1"] {
+    for value in ["", "1", "PLAINTEXT://kafka1:9092", "a@b", "[fe80::1]:9092", "5$", "/var/lib/kafka_1"] {
         assert!(!is_open(value), "{value}");
     }
     assert!(is_open_number("BROKER_ID") && !is_open_number("1") && !is_open_number("many"));

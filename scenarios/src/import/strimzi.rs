@@ -8,10 +8,12 @@ use super::images::Image;
 use super::properties::Property;
 use super::release::Named;
 use super::separate::Group;
-use super::source::Source;
+use super::source::{Source, is_open};
 use super::{Beside, Findings, Place, node_pools};
 use crate::yaml::node::{self, Node, Value};
 
+/// Pods of a kind, where a deployment fills their number in.
+const USUAL_REPLICAS: usize = 3;
 /// Availability zones, where a resource spreads its pods over some.
 const ZONES: usize = 3;
 
@@ -189,6 +191,11 @@ fn resource(
         let who = if zookeeper.is_some() { "brokers and ZooKeeper servers" } else { "nodes" };
         findings.assume(Place { file, line }, format!("{who} are spread evenly over {ZONES} zones"));
     }
+    let counted = [kafka].into_iter().chain(zookeeper).chain(pools.iter().filter_map(|pool| pool.get("spec")));
+    if let Some(open) = counted.filter_map(|it| it.get("replicas")).find(|count| count.scalar().is_some_and(is_open)) {
+        let text = format!("`replicas` is filled in by the deployment; it is {USUAL_REPLICAS}");
+        findings.assume(Place { file, line: open.at.line }, text);
+    }
     match zookeeper {
         Some(zookeeper) => with_zookeeper(&cluster, zookeeper, &pools, findings),
         None => (node_pools::read(&cluster, &pools, findings), Vec::new()),
@@ -245,7 +252,8 @@ fn property(key: &str, value: String, line: usize) -> Property {
 
 /// `replicas`, as far as it is a number.
 pub(super) fn replicas(node: &Node) -> Option<usize> {
-    node.text("replicas").and_then(|count| count.parse::<usize>().ok()).map(|count| count.min(1_000))
+    let count = node.text("replicas")?;
+    if is_open(count) { Some(USUAL_REPLICAS) } else { count.parse::<usize>().ok().map(|count| count.min(1_000)) }
 }
 
 /// The entries of `config`.

@@ -371,6 +371,7 @@ fn files_are_known_by_what_they_say() {
     for (file, text, expected) in [
         ("server.properties", BROKER, Some(Kind::Broker)),
         ("zookeeper.properties", ZOO, Some(Kind::Ensemble)),
+        ("zookeeper.properties", "dataDir=/d\nlog.dirs=/l\n", Some(Kind::Ensemble)),
         ("zoo.cfg.dynamic", "server.1=zk1:2888:3888", Some(Kind::Ensemble)),
         ("docker-compose.yml", "services:", Some(Kind::Description)),
         ("log4j.properties", "log4j.rootLogger=INFO", None),
@@ -420,4 +421,54 @@ fn a_wrong_port_costs_a_broker_one_server_and_not_all() {
     assert_eq!(imported.cluster.kafka.brokers[0].zookeeper_connect.len(), 1);
     let errors = read("a:2381,b:2281").unwrap_err();
     assert!(errors.iter().any(|it| it.message.ends_with("port 2381 of `a` is not `clientPort`, 2181")), "{errors:?}");
+}
+
+#[test]
+fn an_ensemble_at_localhost_stands_with_its_brokers_and_is_spread_as_they_are() {
+    let broker =
+        |id: u8| format!("broker.id={id}\nlisteners=PLAINTEXT://10.0.0.1:909{id}\nzookeeper.connect=localhost\n");
+    let texts = [1, 2, 3, 4].map(broker);
+    let brokers: Vec<File<'_>> = texts.iter().map(|text| ("server.properties", text.as_str())).collect();
+    let zoo = "dataDir=/d\ninitLimit=5\nsyncLimit=2\nserver.1=localhost:2881:3881\nserver.2=localhost:2882:3882\nserver.3=localhost:2883:3883\n";
+    for (sites, expected) in [(Sites::Rack, [0; 7]), (Sites::Spread(2), [0, 0, 1, 1, 0, 0, 1])] {
+        let cluster = files(&brokers, &[("zoo.cfg", zoo)], &Answers { sites, ..Answers::default() }).unwrap().cluster;
+        let servers = cluster.zookeeper.servers.iter().map(|server| server.host.0);
+        let hosts: Vec<u16> = cluster.kafka.brokers.iter().map(|broker| broker.host.0).chain(servers).collect();
+        assert_eq!(hosts, expected, "{sites}");
+    }
+}
+
+#[test]
+fn brokers_below_different_paths_of_zookeeper_are_told_of() {
+    let is_told =
+        |other: &str| import(&[BROKER, other], ZOO).unwrap().remarks().concat().contains("has the path `/kafka`");
+    assert!(is_told("broker.id=2\nzookeeper.connect=zk1:2181/kafka\n"));
+    assert!(!is_told("broker.id=2\nzookeeper.connect=zk1:2181\n"));
+}
+
+#[test]
+fn a_script_may_write_both_files_with_its_own_constants() {
+    let script = "#!/bin/sh\nHOST=10.0.0.7\nCOUNT=4\n[ -n \"$1\" ] && COUNT=$1\necho 'dataDir=/d\ntickTime=1500' | tee zoo.cfg\n\
+        echo \"\nbroker.id=1\nnum.partitions=$COUNT\nlisteners=PLAINTEXT://${HOST}:9092\nzookeeper.connect=$HOST:2181\" > server.properties\n";
+    let files = Files { brokers: &[("setup.sh", script)], ..Files::default() };
+    let imported = clusters(&files, &|_| None, &Answers::default()).unwrap().clusters.remove(0).1;
+    let hosts: Vec<&str> = imported.topology.hosts.iter().map(|host| host.name.as_str()).collect();
+    assert_eq!((hosts, imported.cluster.zookeeper.config.tick_time), (vec!["10.0.0.7"], 1500));
+    assert_eq!(imported.cluster.kafka.brokers[0].config.num_partitions, 1, "`COUNT` is no constant");
+}
+
+#[test]
+fn brokers_that_name_no_machine_share_one_if_each_has_a_port_of_its_own() {
+    for (port, shared) in [(9092, false), (9093, true)] {
+        let other = format!("broker.id=2\nlisteners=PLAINTEXT://:{port}\nzookeeper.connect=zk1:2181\n");
+        let brokers = import(&[BROKER, &other], ZOO).unwrap().cluster.kafka.brokers;
+        assert_eq!(brokers[0].host == brokers[1].host, shared, "{port}");
+    }
+}
+
+#[test]
+fn the_only_server_is_where_brokers_look_for_it() {
+    let imported =
+        import(&["broker.id=1\nzookeeper.connect=localhost\n"], "dataDir=/d\nserver.1=0.0.0.0:2888:3888\n").unwrap();
+    assert_eq!(imported.topology.hosts.len(), 1);
 }

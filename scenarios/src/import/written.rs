@@ -1,6 +1,9 @@
 //! Options that a script writes into a configuration before the server starts: by `echo`, a here-document, or `sed`.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+use super::variables::{self, Variables};
 
 /// Most options of a script.
 const MOST: usize = 1_000;
@@ -8,13 +11,39 @@ const MOST: usize = 1_000;
 /// Options of ZooKeeper, whose names have no dots.
 const OF_ZOOKEEPER: &[&str] = &["tickTime", "initLimit", "syncLimit", "clientPort", "dataDir"];
 
+/// Whether a text is a script.
+pub(super) fn is_script(text: &str) -> bool {
+    text.starts_with("#!")
+}
+
+/// Whether an option is one of ZooKeeper, where one script writes its file and that of the broker.
+pub(super) fn is_of_zookeeper(key: &str) -> bool {
+    OF_ZOOKEEPER.contains(&key) || key.strip_prefix("server.").is_some_and(|id| id.parse::<u64>().is_ok())
+}
+
+/// The variables that a script sets once, and to plain text.
+fn constants(script: &str) -> Variables {
+    let is_plain = |value: &String| !value.is_empty() && !value.contains(['$', '`', '(', ' ', ';']);
+    let mut values: BTreeMap<String, Option<String>> = BTreeMap::new();
+    for (name, value) in variables::read(script).take(MOST) {
+        // `ID+=1`, `let ID=ID+1` and `[ -z "$ID" ] && ID=1` make a variable of it.
+        let own = name.rsplit([' ', '(']).next().unwrap_or_default().trim_end_matches('+');
+        let value = Some(value).filter(|value| own == name && is_plain(value));
+        values.entry(own.to_owned()).and_modify(|known| *known = None).or_insert(value);
+    }
+    values.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
+}
+
 /// The file that a script writes, each option on the line that writes it; a text that is no script itself.
 pub(super) fn as_file(text: &str) -> Cow<'_, str> {
-    if !text.starts_with("#!") {
+    if !is_script(text) {
         return Cow::Borrowed(text);
     }
     let (mut file, mut line) = (String::new(), 0);
+    let constants = constants(text);
     for (at, key, value) in find(text) {
+        let filled = variables::fill(&value, &constants);
+        let value = if filled.contains('$') { value } else { filled };
         let at = text[..at].matches('\n').count();
         file.push_str(&"\n".repeat(at.saturating_sub(line)));
         file.push_str(&format!("{key}={value}\n"));
@@ -47,9 +76,9 @@ fn find(script: &str) -> Vec<(usize, String, String)> {
             continue;
         }
         let value = match before.chars().next_back() {
-            None | Some('\n') => after.lines().next().unwrap_or_default(),
+            None | Some('\n') => before_closing_quote(after.lines().next().unwrap_or_default()),
             // The other end of a word in quotes, or of what `sed` puts in.
-            Some(mark @ ('"' | '\'' | '/' | '|' | ',' | '@')) => up_to(after, mark),
+            Some(mark @ ('"' | '\'' | '/' | '|' | ',' | '@' | '+' | '~' | '%')) => up_to(after, mark),
             Some(c) if c.is_whitespace() => after.split_whitespace().next().unwrap_or_default(),
             Some(_) => continue,
         };
@@ -63,6 +92,14 @@ fn find(script: &str) -> Vec<(usize, String, String)> {
         }
     }
     all
+}
+
+/// The last line of `echo "..." > FILE` without what follows the text.
+fn before_closing_quote(line: &str) -> &str {
+    let closes = |(at, quote): &(usize, &str)| {
+        line[at + 1..].trim_start().starts_with(['>', '|']) && line.find(quote) == Some(*at)
+    };
+    line.match_indices(['"', '\'']).take(2).find(closes).map_or(line, |(at, _)| &line[..at])
 }
 
 fn is_option(key: &str) -> bool {

@@ -40,7 +40,7 @@ fn completed_below(mut file: Node, find: Find<'_>, bases: usize) -> Result<Node,
 }
 
 /// Maps are put together; of anything else the file's own counts. Nothing in place of something takes it away.
-fn merged(base: Node, own: Node, name: &str) -> Node {
+pub(crate) fn merged(base: Node, own: Node, name: &str) -> Node {
     // What happens is one story: half of another one makes none.
     let (Value::Map(inherited), Value::Map(_), false) = (&base.value, &own.value, name == "schedule") else {
         return own;

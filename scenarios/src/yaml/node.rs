@@ -17,6 +17,8 @@ const TAB: &str = "':' must be followed by a valid YAML whitespace";
 
 /// What the parser says of a bracket that closes a list on the column of its key.
 const INDENTATION: &str = "invalid indentation";
+/// The same of a text in quotes that goes on there.
+const QUOTED: &str = "invalid indentation in quoted scalar";
 /// How far such a bracket is moved: further than any key stands.
 const ROOM: usize = 100;
 
@@ -168,6 +170,10 @@ fn build(text: &str) -> Result<Builder, SyntaxError> {
                 Some(better) => text = Cow::Owned(better),
                 None => return Err((at, message)),
             },
+            Err((at, message)) if message.ends_with(QUOTED) => match with_room_in_quotes(&text, at) {
+                Some(better) => text = Cow::Owned(better),
+                None => return Err((at, message)),
+            },
             // Texts that were copied from a page have blanks that are none for YAML.
             Err(_) if text.contains(NO_BREAK) => text = Cow::Owned(text.replace(NO_BREAK, " ")),
             built => return built,
@@ -192,6 +198,12 @@ fn with_room_before(text: &str, at: Position) -> Option<String> {
     let indentation = line.len() - line.trim_start().len();
     let closes = line.trim_start().starts_with([']', '}']) && indentation < ROOM;
     closes.then(|| format!("{}{}{}", &text[..start], " ".repeat(ROOM), &text[start..]))
+}
+
+/// The same of the bracket that closes JSON in the single quotes which begin on the line `at`, as annotations of Kubernetes have it.
+fn with_room_in_quotes(text: &str, at: Position) -> Option<String> {
+    let closing = text.lines().skip(at.line).position(|line| line.contains('\''))?;
+    with_room_before(text, Position { line: at.line + closing + 1, column: 1 })
 }
 
 fn build_as_it_is(text: &str) -> Result<Builder, SyntaxError> {

@@ -23,6 +23,8 @@ const NO_HELM: &str = "a chart of Helm is no YAML yet: install `helm`, or name w
 /// # Errors
 /// A file cannot be read, or `helm` refuses a chart.
 pub(super) fn manifests(paths: &mut Vec<PathBuf>) -> Result<Vec<(String, String)>, Failure> {
+    let named = paths.clone();
+    paths.retain(|path| !is_brought_along(path, &named));
     let mut charts: Vec<PathBuf> = Vec::new();
     for chart in paths.iter().filter_map(|path| chart_of(path)) {
         if !charts.contains(&chart) {
@@ -37,7 +39,9 @@ pub(super) fn manifests(paths: &mut Vec<PathBuf>) -> Result<Vec<(String, String)
             known.push(own);
             continue;
         }
-        match fill_in(chart, values.iter().filter(|path| !is_same(path, &own)))? {
+        // Values that lie in another of the charts are that one's.
+        let is_its = |path: &&PathBuf| !is_same(path, &own) && chart_of(path).is_none_or(|of| is_same(&of, chart));
+        match fill_in(chart, values.iter().filter(is_its))? {
             Some(filled) => manifests.push(filled),
             None if others.contains(chart) => return Err(Failure::Input(format!("{}: {NO_HELM}", chart.display()))),
             None => return Ok(Vec::new()),
@@ -50,6 +54,15 @@ pub(super) fn manifests(paths: &mut Vec<PathBuf>) -> Result<Vec<(String, String)
         paths.splice(0..0, known);
     }
     Ok(manifests)
+}
+
+/// Whether a path is of a chart within another one that is named too, and whose values go before its own.
+fn is_brought_along(path: &Path, named: &[PathBuf]) -> bool {
+    let above = path.ancestors().skip(1).filter(|folder| folder.ends_with("charts")).filter_map(Path::parent).map(here);
+    let mut ways = above
+        .filter(|chart| is_whole(chart) && (is_own(chart) || is_known(&chart.join(VALUES))))
+        .flat_map(|chart| [chart.join(VALUES), chart.join(CHART), chart]);
+    ways.any(|way| named.iter().any(|path| is_same(path, &way)))
 }
 
 /// Whether a path is a chart: its folder, or a packed one.

@@ -126,6 +126,35 @@ impl ClusterArgs {
         Ok(Chosen { scenario, words, remarks, experiment: None })
     }
 
+    /// The same for a command that may be about the WAN. Most files say nothing of sites: where a WAN is `needed`, or the faults of
+    /// `named` hit nobody without one, their machines are spread over two.
+    ///
+    /// # Errors
+    /// As of [`Self::choose`].
+    pub(super) fn choose_with_wan(&self, named: Option<&str>, default: &str, needed: bool) -> Result<Chosen, Failure> {
+        let chosen = self.choose(named, default);
+        let has_wan = |scenario: &Scenario| scenario.topology.sites.len() > 1;
+        if self.sites.is_some() || chosen.as_ref().is_ok_and(|chosen| !needed || has_wan(&chosen.scenario)) {
+            return chosen;
+        }
+        if self.scenario("imported", &[])?.is_none_or(|(own, _)| has_wan(&own)) {
+            return chosen;
+        }
+        match (Self { sites: Some(Sites::Spread(2)), ..self.clone() }).choose(named, default) {
+            Ok(mut spread) if has_wan(&spread.scenario) => {
+                let first = spread.remarks.iter().position(|remark| remark.starts_with("assumed: ")).unwrap_or(0);
+                spread.remarks.insert(first, two_sites(&spread.scenario));
+                Ok(spread)
+            }
+            Ok(_) if needed => Err(Failure::Input(
+                "the files describe one broker on one machine, and a WAN lies between two or more; --brokers 3 makes three like it"
+                    .to_owned(),
+            )),
+            // What is wrong is told of the cluster as the files have it.
+            _ => chosen,
+        }
+    }
+
     /// What the files describe, `more` among them, as a scenario of that name, and what has to be said about it; nothing if none were
     /// named.
     ///
@@ -217,6 +246,25 @@ impl ClusterArgs {
     }
 }
 
+/// What is said of sites that no file names.
+fn two_sites(scenario: &Scenario) -> String {
+    let topology = &scenario.topology;
+    let hosts = |site| {
+        let hosts: Vec<&str> = topology.hosts.iter().filter(|it| it.site == site).map(|it| it.name.as_str()).collect();
+        format!("{} ({})", topology.site_name(site), hosts.join(", "))
+    };
+    let sites: Vec<String> = topology.site_ids().map(hosts).collect();
+    format!("assumed: the WAN lies between {}; `broker.rack` or --sites say otherwise", sites.join(" and "))
+}
+
+/// Whether a file is of a kind that lies among those of a cluster, so that `conf/*` names it too.
+fn lies_beside(path: &Path) -> bool {
+    let endings = ["properties", "conf", "xml", "xsl", "md", "service", "jks", "p12", "pem", "crt", "key"];
+    let names = ["myid", "Dockerfile", "Vagrantfile", "ansible.cfg", "java.env", "README", "LICENSE"];
+    path.extension().is_some_and(|own| endings.iter().any(|ending| own == *ending))
+        || names.iter().any(|name| path.ends_with(name))
+}
+
 /// What to do with a file that is a program; `None` if it is none.
 pub(super) fn program(name: &str) -> Option<&'static str> {
     let endings = ["py", "go", "java", "kt", "scala", "js", "ts", "rb", "pl", "rs", "c", "cpp", "cs", "ps1"];
@@ -235,7 +283,9 @@ struct Files {
     clients: Vec<(String, String)>,
     mirror_makers: Vec<(String, String)>,
     deployments: Vec<(String, String)>,
-    /// Property files of something else, each with what was expected: Kafka's folder has a dozen of them beside `server.properties`.
+    /// What `docker compose --env-file` is given, one file after the other.
+    variables: Option<String>,
+    /// Files of something else, each with what was expected: Kafka's folder has a dozen of them beside `server.properties`.
     others: Vec<(String, String)>,
     /// Files of a folder that do not run, each with the one of the same node that does.
     variants: Vec<(String, String)>,
@@ -247,6 +297,10 @@ impl Files {
         let name = path.display().to_string();
         // Java reads property files as ISO 8859-1; YAML is Unicode.
         let text = if import::is_yaml(&name) { input::read(path)? } else { input::read_properties(path)? };
+        if name.ends_with(".env") && !lies_beside(path) {
+            self.variables.get_or_insert_default().extend([&text, "\n"]);
+            return Ok(());
+        }
         let list = match import::kind(&name, &text) {
             Some(Kind::Broker) => &mut self.brokers,
             Some(Kind::Ensemble) => &mut self.ensemble,
@@ -258,7 +312,7 @@ impl Files {
                 let what = "expected a server.properties, a zoo.cfg, a docker-compose file or manifests of Kubernetes, or an \
                             experiment of a tool that `sim import` reads";
                 let is_empty = text.trim().is_empty();
-                if !is_empty && path.extension().is_some_and(|ending| ending == "properties") {
+                if !is_empty && lies_beside(path) {
                     self.others.push((name, what.to_owned()));
                     return Ok(());
                 }
@@ -304,6 +358,7 @@ impl Files {
         }
         let beside = |path: &str| match path.strip_suffix('/') {
             Some(folder) => documents_in(Path::new(folder)),
+            None if Path::new(path).ends_with(".env") && self.variables.is_some() => self.variables.clone(),
             None => input::read_properties(Path::new(path)).ok(),
         };
         let files = import::Files {

@@ -62,7 +62,7 @@ pub(super) fn outcomes(args: &OutcomesArgs) -> Result<Exit, Failure> {
         None => LENGTHS.to_vec(),
     };
     let mut out = output::stdout();
-    let chosen = args.cluster.choose(args.scenario.as_deref(), ARTICLE)?;
+    let chosen = args.cluster.choose_with_wan(args.scenario.as_deref(), ARTICLE, true)?;
     if !args.show {
         chosen.tell(&mut out)?;
     }

@@ -133,7 +133,7 @@ fn recorded(args: &ReportArgs, path: &Path) -> Result<(Plan, Vec<Command>), Fail
 }
 
 fn planned(args: &ReportArgs) -> Result<(Plan, Vec<Command>), Failure> {
-    let chosen = args.cluster.choose(args.run.as_deref(), DEFAULT_SCENARIO)?;
+    let chosen = args.cluster.choose_with_wan(args.run.as_deref(), DEFAULT_SCENARIO, args.cut.cut.is_some())?;
     chosen.remarks.iter().for_each(output::say);
     let mut scenario = args.cut.apply(chosen.scenario)?;
     plan::change(&mut scenario, &args.changes)?;

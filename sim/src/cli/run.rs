@@ -18,7 +18,8 @@ const DEFAULT_SCENARIO: &str = "stretch-cluster";
 /// The input is bad, or the output cannot be written.
 pub(super) fn run(args: &RunArgs) -> Result<Exit, Failure> {
     let mut out = io::BufWriter::new(output::report(args.flags.output.format));
-    let chosen = args.cluster.choose(args.scenario.as_deref(), DEFAULT_SCENARIO)?;
+    let chosen =
+        args.cluster.choose_with_wan(args.scenario.as_deref(), DEFAULT_SCENARIO, args.flags.cut.cut.is_some())?;
     let journal = args.flags.journal.as_deref();
     let journal = journal.map(|path| Journal::new(path, &chosen, &args.cluster.onto.given())).transpose()?;
     match args.flags.output.format {

@@ -114,7 +114,7 @@ impl Surveyor {
 /// # Errors
 /// The input is bad, or the output cannot be written.
 pub(super) fn survey(args: &SurveyArgs) -> Result<Exit, Failure> {
-    let chosen = args.cluster.choose(args.scenario.as_deref(), "stretch-cluster")?;
+    let chosen = args.cluster.choose_with_wan(args.scenario.as_deref(), "stretch-cluster", args.cut.cut.is_some())?;
     chosen.remarks.iter().for_each(output::say);
     let again = Again::run(&chosen.words);
     let mut scenario = args.cut.apply(chosen.scenario)?;

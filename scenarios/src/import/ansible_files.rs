@@ -1,0 +1,146 @@
+//! Which files Ansible reads for a deployment: inventories, and variables wherever they may stand.
+
+use super::inventory::{self, Inventory, Variables};
+use super::several::{File, Files};
+use super::{Beside, Findings, Place, is_yaml, jinja, project};
+use crate::yaml::node::{self, Node, Value as Held};
+
+/// Most roles that are followed from those of the templates.
+const MAX_ROLES: usize = 32;
+
+/// Whether a file holds variables by where it lies: those files need no ending.
+pub(super) fn is_variables(file: &str) -> bool {
+    ["group_vars/", "host_vars/"].iter().any(|folder| file.contains(folder))
+}
+
+/// Whether a document is of Ansible: an inventory, a playbook, or variables, of which nothing tells more than that it is nothing else.
+pub(super) fn is_its(node: &Node) -> bool {
+    match &node.value {
+        Held::Map(entries) => {
+            let others = ["services", "apiVersion", "kind", "version", "scenario", "topology"];
+            inventory::is_yaml(node) || !entries.iter().any(|(key, _)| others.contains(&key.name.as_str()))
+        }
+        Held::List(items) => items.iter().all(|item| item.get("hosts").is_some()),
+        Held::Scalar(_) => false,
+    }
+}
+
+/// Machines and variables as the files have them.
+pub(super) struct Loaded {
+    pub(super) inventory: Inventory,
+    /// By the path of their file: those that lie where Ansible looks.
+    found: Vec<(String, Variables)>,
+    /// Those that were named, which go before all others.
+    named: Vec<(String, Variables)>,
+}
+
+impl Loaded {
+    /// Reads the files that are named and those that go with them; nothing if they tell of no deployment.
+    pub(super) fn read(files: &Files<'_>, beside: Beside<'_>, findings: &mut Findings) -> Option<Self> {
+        let mut loaded = Self { inventory: Inventory::default(), found: Vec::new(), named: Vec::new() };
+        let (mut inventories, mut of_plays) = (Vec::new(), Vec::new());
+        for (file, text) in files.deployments {
+            if !is_yaml(file) && !is_variables(file) {
+                loaded.inventory.add_ini(file, text);
+                inventories.push(*file);
+                continue;
+            }
+            match node::documents(text) {
+                Ok(documents) if documents.iter().any(inventory::is_yaml) => {
+                    documents.iter().for_each(|document| loaded.inventory.add_yaml(file, document));
+                    inventories.push(*file);
+                }
+                Ok(documents) => {
+                    loaded.named.extend(documents.iter().map(|it| ((*file).to_owned(), all_variables(it))));
+                    let lists = documents.iter().flat_map(Node::items).filter_map(|play| play.get("vars_files"));
+                    of_plays.extend(lists.flat_map(Node::items).filter_map(Node::scalar).map(|name| path(file, name)));
+                }
+                Err((at, message)) => findings.error(Place { file, line: at.line }, message),
+            }
+        }
+        let templates = files.brokers.iter().chain(files.ensembles).filter(|(_, text)| jinja::is_template(text));
+        let templates: Vec<&str> = templates.map(|(file, _)| *file).collect();
+        let mut paths = of_inventory(&loaded.inventory, &inventories);
+        paths.extend(of_roles(&templates, beside));
+        paths.into_iter().chain(of_plays).for_each(|path| loaded.look_at(&path, beside));
+        let mut names: Vec<&str> = loaded.found.iter().map(|(path, _)| path.as_str()).collect();
+        names.dedup();
+        if let Some(file) = names.first() {
+            let text = format!("variables of {} count too, as for Ansible", names.join(", "));
+            findings.assume(Place { file, line: 1 }, text);
+        }
+        let has_variables = !loaded.found.is_empty() || !loaded.named.is_empty();
+        (!loaded.inventory.hosts.is_empty() || has_variables && !files.brokers.is_empty()).then_some(loaded)
+    }
+
+    fn look_at(&mut self, path: &str, beside: Beside<'_>) {
+        if !self.named.iter().chain(&self.found).any(|(known, _)| known == path) {
+            self.found.extend(documents(path, beside).iter().map(|it| (path.to_owned(), all_variables(it))));
+        }
+    }
+
+    /// All variables as some templates see them; later ones go before earlier ones. Two roles may use one name, and each sees its own.
+    pub(super) fn variables_for(&self, templates: &[File<'_>]) -> Vec<(String, Variables)> {
+        let folders = |(file, _): &File<'_>| ["../defaults/", "../vars/"].map(|folder| path(file, folder));
+        let own: Vec<String> = templates.iter().flat_map(folders).collect();
+        let mut files = [self.found.clone(), self.named.clone()];
+        for files in &mut files {
+            files.sort_by_key(|(file, _)| own.iter().any(|folder| project::normal(file).starts_with(folder)));
+        }
+        files.concat()
+    }
+}
+
+/// The path of `name` as seen from a file.
+fn path(of: &str, name: &str) -> String {
+    project::normal(&project::beside_of(of, name))
+}
+
+/// What a file holds; nothing if there is none, or if it is no YAML, as one that Ansible Vault has encrypted.
+fn documents(path: &str, beside: Beside<'_>) -> Vec<Node> {
+    beside(path).and_then(|text| node::documents(&text).ok()).unwrap_or_default()
+}
+
+/// Where variables of groups and machines may stand.
+fn of_inventory(inventory: &Inventory, files: &[&str]) -> Vec<String> {
+    let mut paths = Vec::new();
+    for of in files {
+        let groups = inventory.groups.iter().map(|group| ("group_vars", group.name.as_str()));
+        let hosts = inventory.hosts.iter().map(|host| ("host_vars", host.name.as_str()));
+        for (folder, name) in [("group_vars", "all")].into_iter().chain(groups).chain(hosts) {
+            for end in [".yml", ".yaml", "", "/"] {
+                paths.extend(["", "../"].map(|up| path(of, &format!("{up}{folder}/{name}{end}"))));
+            }
+        }
+    }
+    paths
+}
+
+/// Where variables of the roles of templates may stand, and of the roles that these depend on or include.
+fn of_roles(templates: &[&str], beside: Beside<'_>) -> Vec<String> {
+    // A role is known by a file in one of its folders.
+    let mut roles: Vec<String> = templates.iter().map(|of| path(of, "../meta/main")).collect();
+    let mut paths = Vec::new();
+    for index in 0..MAX_ROLES {
+        let Some(role) = roles.get(index).cloned() else { break };
+        let main = |folder: &str| [".yml", ".yaml", "/"].map(|end| path(&role, &format!("../{folder}/main{end}")));
+        let read = |folder| main(folder).iter().flat_map(|path| documents(path, beside)).collect::<Vec<_>>();
+        let (meta, tasks) = (read("meta"), read("tasks"));
+        let needed = meta.iter().filter_map(|it| it.get("dependencies")).flat_map(Node::items);
+        let steps = tasks.iter().flat_map(Node::items).flat_map(Node::entries);
+        let included = steps.filter(|(key, _)| key.name.ends_with("include_role") || key.name.ends_with("import_role"));
+        for other in needed.chain(included.map(|(_, role)| role)) {
+            let name = other.get("role").or(other.get("name")).unwrap_or(other).scalar();
+            let other = name.map(|name| path(&role, &format!("../../{name}/meta/main")));
+            roles.extend(other.filter(|other| !roles.contains(other)));
+        }
+        paths.extend(main("defaults").into_iter().chain(main("vars")));
+    }
+    paths
+}
+
+/// Variables of a file, or of the plays of a playbook.
+fn all_variables(node: &Node) -> Variables {
+    let Held::List(plays) = &node.value else { return inventory::variables(node) };
+    plays.iter().filter_map(|play| play.get("vars")).flat_map(inventory::variables).collect()
+}
