@@ -106,6 +106,16 @@ fn each_class_of_finding_is_named_where_a_run_has_it() {
     }
 }
 
+#[test]
+fn an_experiment_in_yaml_is_not_taken_for_a_cluster() {
+    let folder = folder();
+    let object = "apiVersion: chaos-mesh.org/v1alpha1\nkind: PodChaos\nmetadata: {name: it}\n\
+                  spec: {action: pod-kill, mode: all, selector: {labelSelectors: {app: kafka}}}\n";
+    std::fs::write(folder.path().join("it.yaml"), object).expect("a file can be written");
+    let output = sim(folder.path(), &["import", "it.yaml"]);
+    assert!(output.status.success() && text(&output).contains("fault: kill"), "{output:?}");
+}
+
 /// Each command ends with status 2 and says this.
 fn refuses(table: &[(&[&str], &str)]) {
     let folder = folder();

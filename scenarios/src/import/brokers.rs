@@ -240,6 +240,10 @@ pub(super) fn read_connect(source: &Source, findings: &mut Findings) -> Vec<Endp
     let mut connect = Vec::new();
     for server in servers.split(',').map(str::trim).filter(|server| !server.is_empty()) {
         match Endpoint::parse(server, CLIENT_PORT) {
+            // Who dials every interface reaches the own machine.
+            Some(Endpoint { port, .. }) if server.starts_with("0.0.0.0") => {
+                connect.push(Endpoint { host: "localhost".to_owned(), port });
+            }
             Some(endpoint) => connect.push(endpoint),
             None => findings.invalid(place, key, server, "host:port"),
         }

@@ -77,10 +77,7 @@ fn beside_zookeeper(
 fn share_a_machine(brokers: &[&BrokerFile], zoo: &ZooCfg) -> bool {
     let ports: BTreeSet<u16> = brokers.iter().map(|broker| broker.endpoint.port).collect();
     let racks: BTreeSet<_> = brokers.iter().map(|broker| broker.config.rack.as_ref().map(|rack| &rack.0)).collect();
-    // Only who shares a machine needs a port of its own.
-    let names_none = |broker: &BrokerFile| brokers.len() > 1 && !broker.endpoint.is_known() && !broker.is_template();
-    let is_here = |broker: &&BrokerFile| is_local(&broker.endpoint.host) || names_none(broker);
-    let reachable = ports.len() == brokers.len() && brokers.iter().all(is_here);
+    let reachable = ports.len() == brokers.len() && brokers.iter().all(|broker| is_local(&broker.endpoint.host));
     let around_zookeeper = brokers.iter().all(|broker| is_beside_zookeeper(broker))
         && zoo.servers.iter().all(|server| is_local(&server.host));
     racks.len() == 1 && (reachable || around_zookeeper)

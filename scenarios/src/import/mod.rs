@@ -290,6 +290,10 @@ fn import(
     if let (Some(release), None, Some(source)) = (zookeeper, answers.zookeeper, ensemble.first()) {
         findings.assume(source.place(""), format!("ZooKeeper {release} runs, with its known defects"));
     }
+    if let Some(source) = ensemble.iter().find(|source| source.option("group.1").is_some()) {
+        let text = "a majority of all servers is a quorum; groups and weights are not modelled, and may decide a cut otherwise";
+        findings.assume(source.place("group.1"), text);
+    }
     let mut zoo = ZooCfg::read(ensemble, zookeeper, &mut findings);
     if let (Some(broker), true) = (brokers.first(), ensemble.is_empty()) {
         zoo.assume_sample(broker, &mut findings);

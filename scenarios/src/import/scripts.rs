@@ -75,7 +75,7 @@ fn as_compose(text: &str) -> Option<String> {
 /// Whether a script does nothing to a cluster after it has started it.
 pub(super) fn only_starts(text: &str) -> bool {
     let (started, last) = containers_started(text);
-    last == 0 || started.iter().any(|(line, _)| *line >= last)
+    last == 0 && as_manifests(text).is_some() || started.iter().any(|(line, _)| *line >= last)
 }
 
 /// What `run [FLAGS] IMAGE [COMMAND]` starts, and what that is called.

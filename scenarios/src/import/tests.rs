@@ -458,17 +458,20 @@ fn a_script_may_write_both_files_with_its_own_constants() {
 }
 
 #[test]
-fn brokers_that_name_no_machine_share_one_if_each_has_a_port_of_its_own() {
-    for (port, shared) in [(9092, false), (9093, true)] {
-        let other = format!("broker.id=2\nlisteners=PLAINTEXT://:{port}\nzookeeper.connect=zk1:2181\n");
-        let brokers = import(&[BROKER, &other], ZOO).unwrap().cluster.kafka.brokers;
-        assert_eq!(brokers[0].host == brokers[1].host, shared, "{port}");
-    }
-}
-
-#[test]
 fn the_only_server_is_where_brokers_look_for_it() {
     let imported =
         import(&["broker.id=1\nzookeeper.connect=localhost\n"], "dataDir=/d\nserver.1=0.0.0.0:2888:3888\n").unwrap();
     assert_eq!(imported.topology.hosts.len(), 1);
+}
+
+#[test]
+fn who_dials_every_interface_finds_zookeeper_at_home() {
+    let imported = import(&["broker.id=1\nzookeeper.connect=0.0.0.0:2181\n"], "dataDir=/d\n").unwrap();
+    assert_eq!(imported.topology.hosts.len(), 1);
+}
+
+#[test]
+fn a_hierarchical_quorum_is_said_to_be_a_plain_one() {
+    let remarks = import(&[BROKER], &format!("{ZOO}group.1=1\n")).unwrap().remarks().concat();
+    assert!(remarks.contains("zoo.cfg:3: a majority of all servers is a quorum"), "{remarks}");
 }
