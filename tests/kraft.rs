@@ -150,3 +150,17 @@ fn a_node_that_is_broker_and_controller_lives_and_dies_as_one() {
         deployment.combined().all(|(broker, controller)| up[usize::from(broker.0)] && up[usize::from(controller.0)])
     );
 }
+
+/// Both members of an ISR are fenced by one batch, whose second change of the partition is an unclean election.
+#[test]
+fn an_unclean_election_behind_another_change_of_its_batch_is_permitted() {
+    let scenario = Scenario::parse("fenced-together.yaml", include_str!("data/fenced-together.yaml")).unwrap();
+    let mut permitted = 0;
+    for seed in 0..8 {
+        let finished = crate::run(&scenario, seed);
+        assert_eq!(complaints(&finished), Vec::<String>::new(), "seed {seed}");
+        let reports = finished.judgement.reports.iter();
+        permitted += reports.filter(|report| report.name == "R-CANDIDATE-COMPLETE" && report.permitted > 0).count();
+    }
+    assert!(permitted > 0, "nobody was elected uncleanly");
+}

@@ -255,19 +255,28 @@ impl Judge {
     fn on_stored(&mut self, txn: &Txn, at: Instant, process: ProcessId) {
         let mut events = std::mem::take(&mut self.events);
         self.seen.store.apply(txn, &self.seen.roster, &mut events);
-        for event in events.drain(..) {
-            self.on_store_event(&event, at, process);
-        }
+        self.on_store_events(&mut events, at, process);
         self.events = events;
     }
 
-    pub(super) fn on_store_event(&mut self, event: &StoreEvent, at: Instant, process: ProcessId) {
+    /// Takes what one transaction or batch has changed. Laws see the store as all of it has left it, so the gate hears of all of it first.
+    pub(super) fn on_store_events(&mut self, events: &mut Vec<StoreEvent>, at: Instant, process: ProcessId) {
+        for event in events.iter() {
+            if let StoreEvent::PartitionState { partition, before, reserve, now } = event {
+                self.seen.gate.on_partition_state(*partition, (before.as_ref(), reserve), now, &self.seen.roster, at);
+            }
+        }
+        for event in events.drain(..) {
+            self.on_store_event(&event, at, process);
+        }
+    }
+
+    fn on_store_event(&mut self, event: &StoreEvent, at: Instant, process: ProcessId) {
         if at >= self.seen.roster.facts.start {
             self.coverage.on_store_event(event);
         }
         match event {
             StoreEvent::PartitionState { partition, before, reserve, now } => {
-                self.seen.gate.on_partition_state(*partition, (before.as_ref(), reserve), now, &self.seen.roster, at);
                 self.one_leader_per_epoch.on_partition_state(*partition, now);
                 self.service.on_store(self.seen.store.summary(), at);
                 if before.as_ref().is_some_and(|before| before.leader != now.leader) {

@@ -29,11 +29,9 @@ impl Judge {
         }
         let mut events = std::mem::take(&mut self.events);
         self.seen.store.apply_records(*base_offset, *epoch, records, &self.seen.roster, &mut events);
-        // A batch takes effect at once. Whoever is registered by it may lead by it too, and the gate has to know how that came about.
+        // A batch takes effect at once. Whoever is registered by it may lead by it too.
         events.sort_by_key(|event| !matches!(event, StoreEvent::PartitionState { .. }));
-        for event in events.drain(..) {
-            self.on_store_event(&event, at, process);
-        }
+        self.on_store_events(&mut events, at, process);
         self.events = events;
     }
 }
