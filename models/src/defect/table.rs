@@ -368,7 +368,8 @@ defects! {
     }
     /// KAFKA-15591, also reported as KAFKA-14312 and KAFKA-19880: a leader that does not know an idempotent producer takes any first
     /// sequence, in a log where nothing ever stood as well. Its first batch is refused or lost on the way, the second one accepted;
-    /// from then on the first is out of order, until the producer gives it up. Found by fuzzing lossy links.
+    /// from then on the first is out of order, until the producer gives it up. Found by fuzzing lossy links. The repair covers empty logs
+    /// alone: where another producer has written first, the same can still happen.
     FirstBatchOvertaken = "X13", "first-batch-overtaken", Kafka {
         ticket: "KAFKA-15591, KAFKA-14312, KAFKA-19880", laws: ["I-ORDER"], fixed_in: "4.5.0", since: "2.5.0",
     }

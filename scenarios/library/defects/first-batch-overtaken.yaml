@@ -21,12 +21,12 @@ cluster:
 
 workload:
   topics: 1
-  partitions: 20
+  partitions: 60
   replication_factor: 2
-  records_per_second: 800
+  records_per_second: 100
   record_size: 1kB
   admin: app
-  producers: [{host: app, count: 4}]
+  producers: [{host: app}]
   consumers: [{host: app}]
 
 phases: {warm_up: 1s, faults: 30s, quiet_hold: 5s}
