@@ -385,7 +385,7 @@ fn a_file_that_is_named_counts_below_the_variables_of_an_own_image() {
 #[test]
 fn a_file_that_is_mounted_by_a_path_of_another_machine_is_found_and_may_be_named() {
     let compose =
-        "services: {kafka: {image: bitnami/kafka, volumes: ['~/work/conf/server.properties:/c/server.properties']}}";
+        "services: {kafka: {image: bitnami/kafka, volumes: ['~/demo/conf/server.properties:/c/server.properties']}}";
     let file = ("conf/server.properties", "broker.id=7\nzookeeper.connect=zoo\n");
     let beside = |path: &str| (path == file.0).then(|| file.1.to_owned());
     for brokers in [&[][..], &[file]] {
