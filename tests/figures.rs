@@ -79,6 +79,28 @@ fn the_story_tells_when_and_where_records_are_lost() {
 }
 
 #[test]
+fn a_leader_that_reaches_nobody_expands_no_isr() {
+    // Longer than followers may lag: the leader asks for a smaller ISR, and nobody hears it.
+    let longer = text("end-of-run-outage").replace("for: 20s", "for: 45s").replace("faults: 40s", "faults: 60s");
+    let (story, _) = report(&Scenario::parse("longer", &longer).expect("the cut fits its phase"), 1);
+    let first = |words: &str| story.iter().position(|line| line.contains(words));
+    assert!(first("f0 ends").is_some() && first("f0 ends") < first("expands the ISR"), "{story:#?}");
+}
+
+#[test]
+fn one_outage_is_over_before_the_next_one_begins() {
+    // Partitions fall silent under the second controller, a moment before others answer again.
+    let scenario = scenarios::library::find("hung-event-thread").expect("it is built in").scenario();
+    let scenario = scenario.expect("it is valid");
+    for seed in 19..23 {
+        let (story, _) = report(&scenario, seed);
+        let is_of_outage = |line: &&String| line.contains("without an answer") || line.contains("writes again, after");
+        let begins: Vec<_> = story.iter().filter(is_of_outage).map(|line| line.starts_with("from here on")).collect();
+        assert!(!begins.is_empty() && begins.chunks(2).all(|pair| pair == [true, false]), "seed {seed}: {story:#?}");
+    }
+}
+
+#[test]
 fn no_more_records_are_acknowledged_than_were_sent() {
     let counts = report(&scenario("clean-restart-sessions"), 2).1.counts;
     assert_eq!(counts.sent, counts.acknowledged + counts.refused + counts.unknown, "{counts:?}");

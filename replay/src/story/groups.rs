@@ -6,6 +6,7 @@ use models::id::{Group, ProcessId, TopicPartition};
 use models::observation::{GroupState, Observation, Observed, RemovalReason};
 use models::time::{Instant, Span};
 
+use super::errors::Errors;
 use super::many;
 use super::names::Names;
 use super::timeline::{Line, OUTAGE};
@@ -33,10 +34,11 @@ struct Reading {
     coordinator: Option<(ProcessId, TopicPartition)>,
     positions: BTreeMap<TopicPartition, u64>,
     lag: Option<Episode>,
-    failing: Option<Episode>,
+    /// Commits that have failed since the last one was accepted, with their line.
+    failing: Option<(usize, Errors)>,
 }
 
-/// Something that lasts, with its line, which tells the worst of it.
+/// A lag that lasts, with its line, which tells the worst of it.
 #[derive(Clone, Copy, Debug)]
 struct Episode {
     line: usize,
@@ -79,16 +81,14 @@ impl GroupStory {
             Observation::CoordinatorUnloaded { partition, .. } => self.lose_coordinator(at, who, Some(*partition)),
             Observation::CommitFailed { group, error, .. } => {
                 let reading = self.groups.entry(group.clone()).or_default();
-                let line = self.lines.len();
-                let failing = reading.failing.get_or_insert(Episode { line, worst: 0 });
-                failing.worst += 1;
-                let (line, text) =
-                    (failing.line, format!("{group}: {} failed ({error:?})", many(failing.worst, "commit")));
+                let (line, errors) = reading.failing.get_or_insert_with(|| (self.lines.len(), Errors::default()));
+                errors.add(*error);
+                let (line, text) = (*line, format!("{group}: {} failed ({errors})", many(errors.count(), "commit")));
                 self.tell(at, line, text);
             }
             Observation::CommitAccepted { group, .. } => {
                 let failed = self.groups.get_mut(group).and_then(|reading| reading.failing.take());
-                if let Some(Episode { line, .. }) = failed {
+                if let Some((line, _)) = failed {
                     let text = format!("{group} commits again, after {}", at - self.lines[line].at);
                     self.line(at, text);
                 }
@@ -268,6 +268,15 @@ mod tests {
             (5, BROKER, down),
         ]);
         assert_eq!(told, ["readers has lost its coordinator, broker1", "readers: 2 commits failed (RequestTimedOut)"]);
+    }
+
+    #[test]
+    fn commits_that_fail_for_several_reasons_are_counted_by_reason() {
+        let errors = [ErrorCode::RequestTimedOut, ErrorCode::RequestTimedOut, ErrorCode::UnknownMemberId];
+        let failed =
+            |error| (3, READER, Observation::CommitFailed { group: Group("readers".into()), generation: 1, error });
+        let told = story([subscribe()].into_iter().chain(errors.map(failed)));
+        assert_eq!(told, ["readers: 3 commits failed (2 RequestTimedOut, 1 UnknownMemberId)"]);
     }
 
     #[test]

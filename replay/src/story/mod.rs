@@ -12,6 +12,9 @@ pub mod scope;
 pub mod sessions;
 pub mod timeline;
 
+mod errors;
+mod outages;
+
 use models::time::Span;
 
 /// `1 record`, `2 records`, `66,200 records`.

@@ -15,17 +15,16 @@ use models::process::DiskError;
 use models::time::{Instant, Span};
 use models::zk::protocol::ZkError;
 
+use super::errors::Errors;
 use super::groups::GroupStory;
 use super::names::Names;
+use super::outages::Outages;
 use super::sessions::SessionFigures;
 use super::{many, mirrors};
 use crate::verdict::losses::{How, Loss, Losses};
-use crate::verdict::sends::Waiting;
 
 /// Lines of the same kind and place that are closer than this become one.
 const WINDOW: Span = Span::from_ms(1_500);
-/// A healthy cluster answers sooner than this.
-const ANSWERED: Span = Span::from_secs(1);
 /// A record that waits for its acknowledgement for this long is an outage worth a line.
 pub const OUTAGE: Span = Span::from_secs(3);
 
@@ -50,8 +49,6 @@ pub struct Timeline {
     groups: BTreeMap<(Kind, u64), Group>,
     /// Faults that have begun and not ended.
     faults: BTreeSet<FaultId>,
-    /// When one began last.
-    struck: Option<Instant>,
     /// Whose ZooKeeper session it is.
     owners: BTreeMap<SessionId, ProcessId>,
     zk_leader: Option<ProcessId>,
@@ -66,21 +63,10 @@ pub struct Timeline {
     read: u64,
     /// Of the metadata quorum, where they can change.
     voters: Option<Voters>,
-    waiting: BTreeMap<TopicPartition, Waiting>,
-    outage: Option<Outage>,
+    outages: Outages,
     losses: Losses,
     consumers: GroupStory,
     sessions: SessionFigures,
-    looked_at: Instant,
-}
-
-/// Partitions that leave records without an answer, from the first of these records until all are back.
-#[derive(Clone, Copy, Debug)]
-struct Outage {
-    began: Instant,
-    /// Its line, whose count grows with the partitions.
-    line: usize,
-    most: usize,
 }
 
 /// What lines can be merged.
@@ -132,7 +118,7 @@ impl Kind {
     }
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 struct Group {
     /// Its line, which is written when nothing more can come to it.
     line: usize,
@@ -141,6 +127,8 @@ struct Group {
     who: BTreeSet<u64>,
     places: BTreeSet<u64>,
     detail: String,
+    /// Of records that failed.
+    errors: Errors,
 }
 
 impl Timeline {
@@ -152,7 +140,6 @@ impl Timeline {
             lines: Vec::new(),
             groups: BTreeMap::new(),
             faults: BTreeSet::new(),
-            struck: None,
             owners: BTreeMap::new(),
             zk_leader: None,
             leaders: BTreeMap::new(),
@@ -162,11 +149,9 @@ impl Timeline {
             seen: BTreeMap::new(),
             read: 0,
             voters: None,
-            waiting: BTreeMap::new(),
-            outage: None,
+            outages: Outages::default(),
             losses: Losses::default(),
             sessions: SessionFigures::new(Instant::ZERO),
-            looked_at: Instant::ZERO,
         }
     }
 
@@ -174,9 +159,7 @@ impl Timeline {
     pub fn observe(&mut self, seen: &Observed) {
         let at = seen.at;
         let who = seen.process;
-        if at.since(self.looked_at) >= Span::from_secs(1) {
-            self.look_for_silence(at);
-        }
+        self.outages.observe(seen);
         if let Some(loss) = self.losses.observe(seen) {
             self.on_loss(at, loss);
         }
@@ -184,7 +167,6 @@ impl Timeline {
         match &seen.what {
             Observation::FaultBegin { fault, text, .. } => {
                 self.faults.insert(*fault);
-                self.struck = Some(at);
                 self.line(at, "fault", format!("{fault} begins: {text}"));
             }
             // What lasts for no time has no end of its own.
@@ -256,7 +238,6 @@ impl Timeline {
             }
             Observation::MetadataCommitted { base_offset, records, .. } => self.on_metadata(at, *base_offset, records),
             Observation::ZkWrite { error, .. } => self.on_zk_write(seen, *error),
-            Observation::LastRead => self.end_outage(at),
             what if self.on_life_cycle(at, who, what) => {}
             what => match mirrors::line(&self.names.process(who), what) {
                 Some(text) => self.line(at, "mirror", text),
@@ -309,27 +290,14 @@ impl Timeline {
 
     /// Ends the story: what was still being merged is written, in the order of time.
     pub fn finish(mut self, now: Instant) -> Vec<Line> {
-        self.end_outage(now);
         let open: Vec<_> = self.groups.keys().copied().collect();
         for key in open {
             self.close(key);
         }
+        self.lines.extend(self.outages.finish(now));
         self.lines.extend(self.consumers.finish(now));
         self.lines.sort_by_key(|line| line.at);
         self.lines
-    }
-
-    /// Nobody waits for acknowledgements any more.
-    fn end_outage(&mut self, now: Instant) {
-        if self.looked_at == Instant::MAX {
-            return;
-        }
-        self.look_for_silence(now);
-        self.looked_at = Instant::MAX;
-        if let Some(outage) = self.outage.take() {
-            let text = format!("writes have not come back everywhere, after {}", now - outage.began);
-            self.line(now, "clients", text);
-        }
     }
 
     /// The frequent ones: replicas and clients.
@@ -337,15 +305,11 @@ impl Timeline {
         let at = seen.at;
         let who = seen.process;
         match &seen.what {
-            Observation::Send { partition, .. } => self.waiting.entry(*partition).or_default().sent(at),
-            Observation::SendOk { partition, .. } => self.waiting.entry(*partition).or_default().ends(at),
             Observation::SendUnknown { partition, error, .. } => {
-                let key = (u64::from(partition.topic.0) << 16) | u64::from(partition.partition);
-                self.group(at, Kind::Unknown, u64::from(who.0), key, format!("{error:?}"));
+                self.add(at, (Kind::Unknown, who.0.into()), key_of(*partition), 1, String::new()).errors.add(*error);
             }
             Observation::SendFail { partition, error, .. } => {
-                let key = (u64::from(partition.topic.0) << 16) | u64::from(partition.partition);
-                self.group(at, Kind::Failed, u64::from(who.0), key, format!("{error:?}"));
+                self.add(at, (Kind::Failed, who.0.into()), key_of(*partition), 1, String::new()).errors.add(*error);
             }
             Observation::LeaderBegin { partition, leader_epoch, .. } => {
                 let before = self.leaders.insert(*partition, (who, *leader_epoch));
@@ -520,33 +484,6 @@ impl Timeline {
         self.group(at, kind, u64::from(who.0), key_of(partition), format!("{partition} to [{}]", ids.join(",")));
     }
 
-    /// Called once a second, not per observation: it looks at every partition.
-    fn look_for_silence(&mut self, now: Instant) {
-        self.looked_at = now;
-        let since = self.waiting.values().filter_map(Waiting::since);
-        let silent = || since.clone().filter(|since| now.since(*since) >= OUTAGE);
-        let (count, first) = (silent().count(), silent().min());
-        match (first, &mut self.outage) {
-            (None, None) => {}
-            (None, Some(outage)) => {
-                let text = format!("every partition takes writes again, after {}", now - outage.began);
-                self.outage = None;
-                self.line(now, "clients", text);
-            }
-            (Some(sent), None) => {
-                // What was under way when a fault began is left without an answer by it.
-                let struck = self.struck.filter(|struck| *struck > sent && struck.since(sent) < ANSWERED);
-                let began = struck.unwrap_or(sent);
-                self.outage = Some(Outage { began, line: self.lines.len(), most: count });
-                self.line(began, "clients", silence(count, self.waiting.len()));
-            }
-            (Some(_), Some(outage)) => {
-                outage.most = outage.most.max(count);
-                self.lines[outage.line].text = silence(outage.most, self.waiting.len());
-            }
-        }
-    }
-
     fn line(&mut self, at: Instant, topic: &'static str, text: String) {
         self.lines.push(Line { at, until: at, topic, text });
     }
@@ -557,23 +494,21 @@ impl Timeline {
     }
 
     /// The same for `count` things.
-    fn add(&mut self, at: Instant, (kind, place): (Kind, u64), who: u64, count: u64, detail: String) {
+    fn add(&mut self, at: Instant, (kind, place): (Kind, u64), who: u64, count: u64, detail: String) -> &mut Group {
         let key = (kind, if kind.is_told_of_all() { 0 } else { place });
-        if let Some(group) = self.groups.get_mut(&key) {
-            if at.since(group.last) <= kind.window() {
-                group.last = at;
-                group.count += count;
-                group.who.insert(who);
-                group.places.insert(place);
-                return;
-            }
+        if self.groups.get(&key).is_some_and(|group| at.since(group.last) > kind.window()) {
             self.close(key);
         }
-        let (who, places) = (BTreeSet::from([who]), BTreeSet::from([place]));
-        // It stands where its first thing happened, also among others of the same moment.
-        let line = self.lines.len();
-        self.line(at, "", String::new());
-        self.groups.insert(key, Group { line, last: at, count, who, places, detail });
+        let group = self.groups.entry(key).or_insert_with(|| {
+            // It stands where its first thing happened, also among others of the same moment.
+            self.lines.push(Line { at, until: at, topic: "", text: String::new() });
+            Group { line: self.lines.len() - 1, detail, ..Group::default() }
+        });
+        group.last = at;
+        group.count += count;
+        group.who.insert(who);
+        group.places.insert(place);
+        group
     }
 
     fn close(&mut self, key: (Kind, u64)) {
@@ -610,7 +545,7 @@ impl Timeline {
         };
         let acknowledged = || many(group.count, "acknowledged record");
         let records =
-            |what: &str| format!("{} of {} {what} ({})", many(group.count, "record"), at_place(), group.detail);
+            |what: &str| format!("{} of {} {what} ({})", many(group.count, "record"), at_place(), group.errors);
         match kind {
             Kind::FaultOver => {
                 let faults: Vec<_> = group.who.iter().map(|fault| FaultId(*fault as u32).to_string()).collect();
@@ -688,10 +623,6 @@ fn unflushed(is_lost: u64) -> &'static str {
 }
 
 /// The line stands at the first of these writes, which may be older than what keeps the answers away.
-fn silence(count: usize, of: usize) -> String {
-    format!("from here on writes to {count} of {of} partitions are left without an answer")
-}
-
 fn key_of(partition: TopicPartition) -> u64 {
     (u64::from(partition.topic.0) << 16) | u64::from(partition.partition)
 }
