@@ -15,9 +15,13 @@ pub(super) use super::signal::interruptible;
 use super::{Exit, Failure, output};
 use crate::run::{Finished, Run};
 
+/// More threads than this gain nothing where there are fewer cores, and the system may refuse them. No result depends on their number.
+const MOST_THREADS: usize = 256;
+
 /// Threads for `--jobs`: 0 is one per core.
 pub(super) fn threads(jobs: usize) -> usize {
-    if jobs == 0 { std::thread::available_parallelism().map_or(1, NonZero::get) } else { jobs }
+    let cores = std::thread::available_parallelism().map_or(1, NonZero::get);
+    if jobs == 0 { cores } else { jobs.min(cores.max(MOST_THREADS)) }
 }
 
 /// Long work: it shows signs of life, and Ctrl-C or SIGTERM ends it with what is done by then.

@@ -37,6 +37,11 @@ pub(super) fn length(text: &str) -> Option<Span> {
     parse_span(text).or_else(|| parse_span(&format!("{text}s")))
 }
 
+/// Reads how many runs there are to be: of none nothing could be said.
+pub(super) fn at_least_one(text: &str) -> Result<u64, String> {
+    text.parse().ok().filter(|count| *count > 0).ok_or_else(|| "expected a whole number, 1 or more".to_owned())
+}
+
 /// Reads a range of seeds, `A..B`; one number is the end of a range from 0.
 pub(super) fn seeds(text: &str) -> Result<(u64, u64), String> {
     let expected = || "expected A..B with A < B, such as 0..200, or how many from 0 on".to_owned();

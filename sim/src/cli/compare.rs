@@ -63,7 +63,7 @@ pub(super) fn compare(args: &CompareArgs) -> Result<Exit, Failure> {
         plan::change(scenario, &args.changes)?;
         plan::check_memory(scenario, args.seeds.1 - args.seeds.0, super::campaign::threads(args.jobs))?;
     }
-    let work = Work::new(2 * (args.seeds.1 - args.seeds.0), args.jobs)?;
+    let work = Work::new((args.seeds.1 - args.seeds.0).saturating_mul(2), args.jobs)?;
     let run = |scenario: &Scenario| work.map(args.seeds.0..args.seeds.1, |seed| Numbers::of(scenario, seed));
     let (numbers, mut others) = (run(&first), run(&second));
     let interrupted = work.end();

@@ -11,6 +11,7 @@ use scenarios::schedule::Schedule;
 
 use super::args::Format;
 use super::campaign::Work;
+use super::changes::at_least_one;
 use super::hunt::HuntArgs;
 use super::table::{Column, Table, numbers, words};
 use super::{Exit, Failure, campaign, hunt, input, output};
@@ -33,7 +34,7 @@ pub struct VerifyArgs {
     /// One of the scenarios; default is all.
     pub scenario: Option<String>,
     /// Seeds that must pass with every defect repaired.
-    #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u64).range(1..))]
+    #[arg(long, default_value_t = 20, value_parser = at_least_one)]
     pub seeds: u64,
     /// Runs at a time; 0 is one per core.
     #[arg(long, default_value_t = 0)]
@@ -158,7 +159,8 @@ fn verify(args: &VerifyArgs) -> Result<Exit, Failure> {
         None => library::defects().iter().collect(),
     };
     let scenarios = entries.into_iter().map(about).collect::<Result<Vec<_>, _>>()?;
-    let runs = scenarios.iter().map(|(_, shown)| u64::from(shown.within) + args.seeds).sum();
+    let runs =
+        scenarios.iter().map(|(_, shown)| args.seeds.saturating_add(shown.within.into())).fold(0, u64::saturating_add);
     let work = Work::new(runs, args.jobs)?;
     let mut out = output::report(Format::Text);
     Table::new(VERIFIED).head(&mut out)?;

@@ -109,9 +109,12 @@ fn measured(path: &Path) -> Result<Suite, Failure> {
     let (text, file) = (input::read(path)?, path.display());
     for (index, line) in text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty()) {
         if let Err(error) = serde_json::from_str::<serde_json::Map<String, serde_json::Value>>(line) {
-            let (line, column) = (index + 1, error.column());
+            let (line, column) = (index + 1, error.column().max(1));
+            // The parser saw one line only: the place that it names would be wrong.
+            let error = error.to_string();
+            let what = error.rsplit_once(" at line ").map_or(error.as_str(), |(what, _)| what);
             return Err(Failure::Input(format!(
-                "{file}:{line}:{column}: {error}; expected a measured run, a JSON object, on each line"
+                "{file}:{line}:{column}: {what}; expected a measured run, a JSON object, on each line"
             )));
         }
     }

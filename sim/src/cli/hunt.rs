@@ -16,7 +16,7 @@ use scenarios::schedule::Schedule;
 use scenarios::swarm::{Configuration, Profile};
 
 use super::args::Format;
-use super::changes::{Changes, length};
+use super::changes::{Changes, at_least_one, length};
 use super::fuzz;
 use super::fuzz::args::StrategyArg;
 use super::stopwatch::Stopwatch;
@@ -35,7 +35,7 @@ pub struct HuntArgs {
     #[arg(value_name = "SWITCH")]
     pub defects: Vec<String>,
     /// Give a switch up after so many schedules.
-    #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u64).range(1..))]
+    #[arg(long, default_value_t = 10_000, value_parser = at_least_one)]
     pub within: u64,
     /// Run at least so many schedules of each campaign, so that the share of failing ones is known with some certainty.
     #[arg(long, default_value_t = 64)]

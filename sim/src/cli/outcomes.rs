@@ -15,7 +15,7 @@ use scenarios::wan_cut::{ARTICLE, LENGTHS, Variant};
 
 use self::cell::{Cell, Ended};
 use super::campaign::Work;
-use super::changes::length;
+use super::changes::{at_least_one, length};
 use super::cluster::ClusterArgs;
 use super::{Exit, Failure, advice, output, repeat};
 use replay::story::many;
@@ -36,7 +36,7 @@ pub struct OutcomesArgs {
     #[arg(long, value_name = "SPAN")]
     pub cut: Option<String>,
     /// Seeds of each cell.
-    #[arg(long, default_value_t = 21, value_parser = clap::value_parser!(u64).range(1..))]
+    #[arg(long, default_value_t = 21, value_parser = at_least_one)]
     pub seeds: u64,
     /// Runs at a time; 0 is one per core.
     #[arg(long, default_value_t = 0)]
@@ -80,7 +80,7 @@ pub(super) fn outcomes(args: &OutcomesArgs) -> Result<Exit, Failure> {
     }
     advice::tell(&base, &mut out)?;
     out.flush()?;
-    let runs = rows.iter().map(|(_, scenarios)| scenarios.len() as u64 * args.seeds).sum();
+    let runs = rows.iter().map(|(_, scenarios)| scenarios.len() as u64).sum::<u64>().saturating_mul(args.seeds);
     let work = Work::new(runs, args.jobs)?;
     let cells = |scenarios: Vec<Scenario>| scenarios.into_iter().map(|one| cell(&work, one, args.seeds)).collect();
     let table: Vec<Row> = rows.into_iter().map(|(variant, scenarios)| (variant, cells(scenarios))).collect();
