@@ -70,7 +70,7 @@ fn incompatible_shares_are_told_from_compatible_ones() {
 fn every_measured_case_of_kafka_is_repeated_by_its_rig_and_loses_nothing() {
     let suite = Suite::read(&format!("{}\n{{\"schema\": \"kafka-run/1\"}}\n", kafka::KAFKA_3_6_2.trim_end()));
     assert_eq!(suite.skipped.len(), 1, "a line that is no run is passed over: {:?}", suite.skipped);
-    assert_eq!(suite.cases.values().map(Vec::len).sum::<usize>(), 77);
+    assert_eq!(suite.cases.values().map(Vec::len).sum::<usize>(), 86);
     for ((system, case), runs) in &suite.cases {
         assert_eq!(*system, System::Kafka);
         let rig = runs[0].scenario(0).unwrap_or_else(|what| panic!("{case}: {what}"));

@@ -147,7 +147,9 @@ fn a_survey_comes_to_the_same_with_every_queue_and_any_number_of_jobs() {
     };
     let expected = survey(&["--jobs", "1"]);
     assert!(expected.contains("fingerprint of all"), "{expected}");
-    assert_eq!(survey(&["--jobs", "2"]), expected);
+    for jobs in ["2", "4294967295"] {
+        assert_eq!(survey(&["--jobs", jobs]), expected, "{jobs} jobs");
+    }
     for queue in ["wheel", "binary-heap", "4-ary-heap", "radix-heap"] {
         assert_eq!(survey(&["--queue", queue]), expected, "{queue}");
     }
@@ -363,6 +365,7 @@ fn measurements_that_are_none_are_refused_by_line() {
     for (content, expected) in [
         (format!("\u{feff}{run}\nno JSON\n"), "m.jsonl:2:2: expected"),
         ("[\n{}\n]".to_owned(), "m.jsonl:1:"),
+        ("\n[1]".to_owned(), "m.jsonl:2:1: invalid type: sequence, expected a map; expected a measured run"),
         ("\n{}\n".to_owned(), "there is no complete measured run in it"),
         (String::new(), "there is no complete measured run in it"),
     ] {
@@ -383,6 +386,7 @@ fn a_known_gap_to_measured_runs_is_kept_from_growing() {
     for (floor, status) in [("10%", 0), ("100", 1)] {
         let output = sim(folder.path(), &["fidelity", "--data", "m.jsonl", "--seeds", "8", "--at-least", floor]);
         assert_eq!(output.status.code(), Some(status), "{floor}: {}", text(&output));
+        assert!(text(&output).contains("\nnot by chance: 2+2/cut-30s/nomaj"), "{}", text(&output));
     }
 }
 

@@ -51,12 +51,17 @@ impl Chance {
     /// Whether disagreements are no more than chance explains, none is of a kind that chance must not touch (what is never
     /// lost, who may lead), and none is less likely than one of a hundred tables like this one would have.
     pub fn explains(&self, reports: &[CaseReport]) -> bool {
-        let findings: Vec<&Finding> = reports.iter().flat_map(|report| &report.findings).collect();
-        let least = SIGNIFICANCE / findings.len().max(1) as f64;
-        let disagreeing: Vec<_> = findings.iter().filter(|finding| !finding.agree).collect();
-        disagreeing.iter().all(|finding| finding.p.is_some_and(|p| p >= least))
-            && disagreeing.len() as f64 <= self.high * findings.len() as f64
+        let findings = reports.iter().flat_map(|report| &report.findings);
+        let disagreeing = findings.clone().filter(|finding| !finding.agree).count();
+        unlikely(reports).is_empty() && disagreeing as f64 <= self.high * findings.count() as f64
     }
+}
+
+/// The disagreements that chance does not explain, however few there are, each with its case.
+pub fn unlikely(reports: &[CaseReport]) -> Vec<(&str, &Finding)> {
+    let findings = reports.iter().flat_map(|report| report.findings.iter().map(|one| (report.case.as_str(), one)));
+    let least = SIGNIFICANCE / findings.clone().count().max(1) as f64;
+    findings.filter(|(_, finding)| !finding.agree && finding.p.is_none_or(|p| p < least)).collect()
 }
 
 /// The share of disagreeing findings where drawn runs stand for the measured ones.

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::chance::Chance;
+use super::chance::{Chance, unlikely};
 use super::compare::CaseReport;
 
 /// The table of one case.
@@ -38,6 +38,10 @@ pub fn verdict(reports: &[CaseReport], chance: Option<&Chance>) -> String {
             out,
             "judged by as many runs of their own, the models agree in {mean:.0} (95 %: {high:.0} or more): {verdict}"
         );
+        for (case, finding) in unlikely(reports) {
+            let (metric, real, simulated) = (&finding.metric, &finding.real, &finding.simulated);
+            let _ = writeln!(out, "not by chance: {case}, {metric}: real {real}, simulated {simulated}");
+        }
     }
     out
 }
