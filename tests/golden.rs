@@ -7,13 +7,13 @@ use crate::{run, scenario};
 
 /// Scenario, seed, length of the fault phase in seconds, fingerprint.
 const GOLDEN: &[(&str, u64, u64, u64)] = &[
-    ("stretch-cluster", 4, 120, 0x3782_b60f_07f3_1ac2),
-    ("stretch-cluster", 7, 300, 0x3860_6a15_de0d_9e5e),
-    ("stretch-cluster", 101, 300, 0xf236_c87f_a718_e379),
-    ("wan-cut-zero-controllers", 1, 300, 0xc390_9eca_2527_3601),
-    ("one-way-wan-cut", 2, 300, 0xf621_4405_c50f_3e1b),
-    ("three-zookeepers-2-1", 3, 300, 0x5c4e_e6c7_a4ef_7bb8),
-    ("unclean-election-loss", 0, 300, 0x974b_cbdd_6237_7528),
+    ("stretch-cluster", 4, 120, 0x8dd0_b645_31e8_e160),
+    ("stretch-cluster", 7, 300, 0xe61c_44bf_4ede_3ce1),
+    ("stretch-cluster", 101, 300, 0x45f6_9a00_c66f_d72b),
+    ("wan-cut-zero-controllers", 1, 300, 0x279d_49fb_41d8_3147),
+    ("one-way-wan-cut", 2, 300, 0xaced_75a9_e531_098a),
+    ("three-zookeepers-2-1", 3, 300, 0x8a93_f1cc_1c26_cfe1),
+    ("unclean-election-loss", 0, 300, 0x5496_ce4d_2c2f_582b),
 ];
 
 #[test]

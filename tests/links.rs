@@ -46,7 +46,7 @@ const WORDS: &[&str] = &[
     "delay: 10ms, loss: 20%",
     "delay: 10ms, loss: {share: 20%, correlation: 25%}",
     "delay: 10ms, loss: {gemodel: {p: 2%, r: 40%}}",
-    "delay: 10ms, loss: {state: {p13: 5%, p31: 20%}}",
+    "delay: 10ms, loss: {state: {p13: 3%, p31: 50%}}",
     "delay: 10ms, rate: 1mbit, duplicate: 20%",
     "delay: 10ms, corrupt: 25%",
     "delay: 10ms, reorder: 30%",

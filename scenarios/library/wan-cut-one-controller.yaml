@@ -19,7 +19,7 @@ schedule:
   faults:
     # Moves the controller to London.
     - {at: 1s, fault: restart, process: [broker3, broker4], grace: 30s}
-    - {at: 50.1s, for: 30s, fault: cut, between: [london, frankfurt]}
+    - {at: 50.4s, for: 30s, fault: cut, between: [london, frankfurt]}
 expect:
   permitted_losses: 0
   quorum_losses: 1

@@ -58,6 +58,8 @@ crate::numbered! {
         RequestTimeout = 1,
         /// The reconnect back-off is over.
         Backoff = 2,
+        /// The answer to ApiVersions takes too long.
+        VersionsTimeout(ConnId) = 3,
     }
 }
 
@@ -163,6 +165,7 @@ enum State {
     Idle,
     BackingOff,
     Connecting { conn: ConnId, setup_timer: TimerId },
+    CheckingVersions { conn: ConnId, timer: TimerId },
     Connected { conn: ConnId },
 }
 
@@ -180,10 +183,12 @@ pub struct Channel {
     broker: Option<BrokerId>,
     to: Address,
     limits: ChannelLimits,
+    /// How long the answer to ApiVersions may take; `None` where nobody asks.
+    versions_timeout: Option<Span>,
     state: State,
-    /// Connections lost and attempts failed since a connection was last made (`failedAttempts`): they lengthen the pause.
+    /// Connections lost and attempts failed since a connection was last ready (`failedAttempts`): they lengthen the pause.
     failures: u32,
-    /// Attempts failed since then (`failedConnectAttempts`): they lengthen the wait for a connection.
+    /// Attempts failed since a connection was last made (`failedConnectAttempts`): they lengthen the wait for a connection.
     failed_dials: u32,
     next_correlation: u32,
     in_flight: VecDeque<InFlight>,
@@ -198,6 +203,7 @@ impl Channel {
             broker,
             to,
             limits,
+            versions_timeout: None,
             state: State::Idle,
             failures: 0,
             failed_dials: 0,
@@ -205,6 +211,12 @@ impl Channel {
             in_flight: VecDeque::new(),
             request_timer: None,
         }
+    }
+
+    /// The same with `discoverBrokerVersions`: a connection is ready only once ApiVersions is answered on it, which may take `timeout`.
+    /// So nothing is sent to a process that stands still while its kernel accepts connections.
+    pub fn discovering_versions(self, timeout: Span) -> Self {
+        Self { versions_timeout: Some(timeout), ..self }
     }
 
     /// The destination.
@@ -216,7 +228,9 @@ impl Channel {
     pub fn conn(&self) -> Option<ConnId> {
         match self.state {
             State::Idle | State::BackingOff => None,
-            State::Connecting { conn, .. } | State::Connected { conn } => Some(conn),
+            State::Connecting { conn, .. } | State::CheckingVersions { conn, .. } | State::Connected { conn } => {
+                Some(conn)
+            }
         }
     }
 
@@ -268,6 +282,10 @@ impl Channel {
     /// If [`Channel::ready`] does not say so.
     pub fn send_without_answer(&mut self, ctx: &mut Ctx<'_>, request: Request) -> u32 {
         let State::Connected { conn } = self.state else { panic!("a request needs a connected channel") };
+        self.write(ctx, conn, request)
+    }
+
+    fn write(&mut self, ctx: &mut Ctx<'_>, conn: ConnId, request: Request) -> u32 {
         self.next_correlation += 1;
         let frame = Frame { meant_for: self.broker, ..Frame::request(self.next_correlation, request) };
         ctx.send(conn, Message::Kafka(frame));
@@ -290,8 +308,16 @@ impl Channel {
             return ChannelEvent::Nothing;
         }
         ctx.cancel(setup_timer);
-        self.failures = 0;
         self.failed_dials = 0;
+        let Some(timeout) = self.versions_timeout else { return self.become_ready(conn) };
+        self.write(ctx, conn, Request::ApiVersions);
+        let timer = self.set_timer(ctx, timeout + CLOCK_TICK, ChannelTimerKind::VersionsTimeout(conn));
+        self.state = State::CheckingVersions { conn, timer };
+        ChannelEvent::Nothing
+    }
+
+    fn become_ready(&mut self, conn: ConnId) -> ChannelEvent {
+        self.failures = 0;
         self.state = State::Connected { conn };
         ChannelEvent::Connected
     }
@@ -310,6 +336,10 @@ impl Channel {
             return ChannelEvent::Nothing;
         }
         let Body::Response(response) = frame.body else { return ChannelEvent::Nothing };
+        if let (State::CheckingVersions { timer, .. }, Response::ApiVersions) = (&self.state, &response) {
+            ctx.cancel(*timer);
+            return self.become_ready(conn);
+        }
         let Some(at) = self.in_flight.iter().position(|r| r.correlation == frame.correlation) else {
             return ChannelEvent::Nothing;
         };
@@ -327,6 +357,13 @@ impl Channel {
         match kind {
             ChannelTimerKind::SetupTimeout(timed_out) => match self.state {
                 State::Connecting { conn, .. } if conn == timed_out => self.disconnect(ctx),
+                _ => ChannelEvent::Nothing,
+            },
+            ChannelTimerKind::VersionsTimeout(timed_out) => match self.state {
+                State::CheckingVersions { conn, .. } if conn == timed_out => {
+                    ctx.close(conn);
+                    self.lose(ctx, true)
+                }
                 _ => ChannelEvent::Nothing,
             },
             ChannelTimerKind::Backoff => {
@@ -367,12 +404,7 @@ impl Channel {
         if let Some(conn) = self.conn() {
             ctx.close(conn);
         }
-        if let State::Connecting { setup_timer, .. } = self.state {
-            ctx.cancel(setup_timer);
-        }
-        if let Some(timer) = self.request_timer.take() {
-            ctx.cancel(timer);
-        }
+        self.cancel_timers(ctx);
         self.in_flight.clear();
         self.state = State::Idle;
     }
@@ -382,20 +414,22 @@ impl Channel {
         // A blocking thread's owner has the node forgotten.
         if self.limits.blocking.is_none() {
             self.failures += 1;
+            self.failed_dials += u32::from(matches!(self.state, State::Connecting { .. }));
         }
-        if let State::Connecting { setup_timer, .. } = self.state {
-            ctx.cancel(setup_timer);
-            if self.limits.blocking.is_none() {
-                self.failed_dials += 1;
-            }
-        }
-        if let Some(timer) = self.request_timer.take() {
-            ctx.cancel(timer);
-        }
+        self.cancel_timers(ctx);
         let failed = self.in_flight.drain(..).map(|r| r.correlation).collect();
         self.state = State::BackingOff;
         self.set_timer(ctx, pause, ChannelTimerKind::Backoff);
         ChannelEvent::Disconnected { failed, timed_out }
+    }
+
+    fn cancel_timers(&mut self, ctx: &mut Ctx<'_>) {
+        if let State::Connecting { setup_timer: timer, .. } | State::CheckingVersions { timer, .. } = self.state {
+            ctx.cancel(timer);
+        }
+        if let Some(timer) = self.request_timer.take() {
+            ctx.cancel(timer);
+        }
     }
 
     fn set_timer(&self, ctx: &mut Ctx<'_>, after: Span, kind: ChannelTimerKind) -> TimerId {

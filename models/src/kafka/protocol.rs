@@ -100,6 +100,8 @@ crate::numbered! {
         BrokerRegistration(BrokerRegistration) = 15,
         /// Broker to controller, in KRaft mode: I live.
         BrokerHeartbeat(BrokerHeartbeat) = 16,
+        /// Which requests do you understand? The first one on a connection of a client, and on one to a controller.
+        ApiVersions = 17,
     }
 }
 
@@ -154,6 +156,8 @@ crate::numbered! {
         BrokerRegistration(Result<i64, ErrorCode>) = 15,
         /// To [`Request::BrokerHeartbeat`].
         BrokerHeartbeat(Result<HeartbeatAnswer, ErrorCode>) = 16,
+        /// To [`Request::ApiVersions`]. All processes of a cluster understand one another, so only its coming matters.
+        ApiVersions = 17,
     }
 }
 
@@ -584,7 +588,7 @@ impl Frame {
                 Request::AllocateProducerIds { .. } | Request::ControlledShutdown { .. } => 12,
                 Request::Raft(r) => r.wire_size(),
                 Request::BrokerRegistration(_) => 200,
-                Request::BrokerHeartbeat(_) => 30,
+                Request::BrokerHeartbeat(_) | Request::ApiVersions => 30,
             },
             Body::Response(response) => match response {
                 Response::Produce(r) => 8 + 34 * r.len() as u32,
@@ -603,6 +607,7 @@ impl Frame {
                 Response::AlterPartition(r) => 8 + 40 * r.partitions.len() as u32,
                 Response::Raft(r) => r.wire_size(),
                 Response::BrokerRegistration(_) | Response::BrokerHeartbeat(_) => 16,
+                Response::ApiVersions => 450,
             },
         };
         30 + body

@@ -39,4 +39,4 @@ schedule:
     - {at: 20s, fault: remove-controller, process: controller2}
     - {at: 25s, for: 10s, fault: restart, process: broker2}
 
-demonstrates: {law: L-ALL-REGISTERED, within: 3}
+demonstrates: {law: L-ALL-REGISTERED, within: 16}

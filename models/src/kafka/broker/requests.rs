@@ -45,6 +45,7 @@ impl Broker {
                 }
                 self.respond(ctx, origin, Response::Metadata(answer));
             }
+            Request::ApiVersions => self.respond(ctx, origin, Response::ApiVersions),
             Request::InitProducerId => self.init_producer_id(ctx, origin),
             Request::Group(request) => match *request {
                 GroupRequest::FindCoordinator { group } => self.find_coordinator(ctx, origin, &group),

@@ -38,6 +38,9 @@ impl Peer {
             Input::Opened { conn } => self.flush(ctx, conn),
             Input::Message { conn, message: Message::Kafka(Frame { correlation, body, .. }) } => match body {
                 Body::Response(response) => self.heard.push((ctx.now, response)),
+                Body::Request(Request::ApiVersions) => {
+                    ctx.send(conn, Message::Kafka(Frame::response(correlation, Response::ApiVersions)));
+                }
                 Body::Request(request) => {
                     self.asked.push((ctx.now, request));
                     if let Some(answer) = self.answers.pop_front() {
@@ -378,7 +381,7 @@ fn the_channel_keeps_its_controller_until_it_fails() {
     assert!(asked(&mut stage).iter().all(Vec::is_empty), "nobody is known to be controller");
     name(&mut stage, (BrokerId(8), kafka_address(1)));
     run_ms(&mut stage, 4_000);
-    assert_eq!(asked(&mut stage), [vec![1_101], vec![]]);
+    assert_eq!(asked(&mut stage), [vec![1_102], vec![]]);
 
     // 8 is silent. That 9 is controller now matters only when the request has timed out.
     name(&mut stage, (BrokerId(9), kafka_address(2)));

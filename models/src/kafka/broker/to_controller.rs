@@ -155,7 +155,8 @@ impl ToController {
             if let Some(mut old) = self.channel.take() {
                 old.shut(ctx);
             }
-            self.channel = Some(Channel::new(ChannelId::ToController(self.number), Some(id), to, self.limits));
+            let channel = Channel::new(ChannelId::ToController(self.number), Some(id), to, self.limits);
+            self.channel = Some(channel.discovering_versions(self.request_timeout));
         }
     }
 }

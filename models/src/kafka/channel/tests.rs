@@ -14,6 +14,8 @@ struct Dialler {
     channel: Option<Channel>,
     connected: Vec<Instant>,
     lost: Vec<Instant>,
+    /// Of the one who listens: whether it answers ApiVersions.
+    answers: bool,
 }
 
 impl Process for Dialler {
@@ -21,8 +23,17 @@ impl Process for Dialler {
     type Timer = Timer;
 
     fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
-        let Some(channel) = &mut self.channel else { return ctx.listen(KAFKA_PORT) };
+        let Some(channel) = &mut self.channel else {
+            return match input {
+                Input::Start => ctx.listen(KAFKA_PORT),
+                Input::Message { conn, message: Message::Kafka(frame) } if self.answers => {
+                    ctx.send(conn, Message::Kafka(Frame::response(frame.correlation, Response::ApiVersions)));
+                }
+                _ => {}
+            };
+        };
         let event = match input {
+            Input::Message { conn, message: Message::Kafka(frame) } => channel.on_frame(ctx, conn, frame),
             Input::Opened { conn } => channel.on_opened(ctx, conn),
             Input::Closed { conn, reason } => channel.on_closed(ctx, conn, reason),
             Input::Timer { timer: Timer::Kafka(KafkaTimer::Channel(timer)), .. } => channel.on_timer(ctx, timer.kind),
@@ -47,9 +58,15 @@ impl Process for Dialler {
 
 /// A dialler (0) and somebody who listens (1).
 fn stage(limits: ChannelLimits) -> Harness<Dialler> {
-    let to = Address { process: ProcessId(1), port: KAFKA_PORT };
-    let channel = Channel::new(ChannelId::ToController(0), None, to, limits);
-    let idle = Dialler { channel: None, connected: Vec::new(), lost: Vec::new() };
+    stage_of(channel(limits))
+}
+
+fn channel(limits: ChannelLimits) -> Channel {
+    Channel::new(ChannelId::ToController(0), None, Address { process: ProcessId(1), port: KAFKA_PORT }, limits)
+}
+
+fn stage_of(channel: Channel) -> Harness<Dialler> {
+    let idle = Dialler { channel: None, connected: Vec::new(), lost: Vec::new(), answers: false };
     Harness::new(vec![Dialler { channel: Some(channel), ..idle.clone() }, idle])
 }
 
@@ -104,4 +121,20 @@ fn only_failed_attempts_lengthen_the_next_one() {
         attempts.len() >= 3 && doubled.iter().zip(&attempts).all(|(range, secs)| range.contains(secs)),
         "{attempts:?}"
     );
+}
+
+#[test]
+fn a_client_sends_nothing_until_it_is_told_the_versions() {
+    let limits = ChannelLimits { backoff: Span::from_secs(1), backoff_max: Span::from_secs(100), ..of_client() };
+    let mut stage = stage_of(channel(limits).discovering_versions(Span::from_secs(30)));
+    stage.run_for(Span::from_secs(130));
+    assert_eq!(stage.process(0).connected, []);
+    // Each attempt takes the request's time, not the connection's, and the pauses grow: none of them has succeeded.
+    let lost: Vec<u64> = stage.process(0).lost.iter().map(|at| at.as_ms() / 100).collect();
+    let expected = [300..=300, 608..=612, 924..=936, 1_256..=1_284];
+    assert!(lost.len() == 4 && expected.iter().zip(&lost).all(|(range, at)| range.contains(at)), "{lost:?}");
+
+    stage.process_mut(1).answers = true;
+    stage.run_for(Span::from_secs(100));
+    assert_eq!((stage.process(0).connected.len(), stage.process(0).lost.len()), (1, 4));
 }

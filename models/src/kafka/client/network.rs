@@ -83,14 +83,20 @@ struct Link {
 }
 
 impl Link {
-    fn new(client: ClientId, node: Node, to: Address, limits: ChannelLimits) -> Self {
-        Self { node, channel: Channel::new(node.channel(client), node.broker(), to, limits), dialled: Instant::ZERO }
+    fn new(client: ClientId, node: Node, to: Address, limits: ChannelLimits, timeout: Span) -> Self {
+        let channel = Channel::new(node.channel(client), node.broker(), to, limits).discovering_versions(timeout);
+        Self { node, channel, dialled: Instant::ZERO }
     }
 }
 
-fn bootstrap_links(client: ClientId, addresses: &Addresses, limits: ChannelLimits) -> impl Iterator<Item = Link> {
+fn bootstrap_links(
+    client: ClientId,
+    addresses: &Addresses,
+    limits: ChannelLimits,
+    timeout: Span,
+) -> impl Iterator<Item = Link> {
     let links = addresses.values().enumerate();
-    links.map(move |(i, to)| Link::new(client, Node::Bootstrap(i as u16), *to, limits))
+    links.map(move |(i, to)| Link::new(client, Node::Bootstrap(i as u16), *to, limits, timeout))
 }
 
 /// The connections of a client. After [`Network::start`], the owner hands in connection inputs, channel timers and
@@ -121,7 +127,7 @@ impl Network {
         request_timeout: Span,
         metadata: Metadata,
     ) -> Self {
-        let links = bootstrap_links(client, &addresses, limits).collect();
+        let links = bootstrap_links(client, &addresses, limits, request_timeout).collect();
         let alarm = Alarm::new(client, Wake::Metadata);
         Self {
             client,
@@ -171,7 +177,7 @@ impl Network {
     pub(in crate::kafka) fn ready_on(&mut self, ctx: &mut Ctx<'_>, node: Node) -> bool {
         if let (None, Some(broker)) = (self.link(node), node.broker()) {
             let Some(to) = self.addresses.get(&broker) else { return false };
-            self.links.push(Link::new(self.client, node, *to, self.limits));
+            self.links.push(Link::new(self.client, node, *to, self.limits, self.request_timeout));
         }
         self.dial(ctx, node)
     }
@@ -368,7 +374,7 @@ impl Network {
         self.metadata.forget_brokers();
         self.links.retain(|link| !matches!(link.node, Node::Bootstrap(_)) || !link.channel.is_idle());
         let known: Vec<Node> = self.links.iter().map(|link| link.node).collect();
-        let anew = bootstrap_links(self.client, &self.addresses, self.limits);
+        let anew = bootstrap_links(self.client, &self.addresses, self.limits, self.request_timeout);
         self.links.extend(anew.filter(|link| !known.contains(&link.node)));
     }
 
@@ -391,7 +397,7 @@ impl Network {
             if self.link(node).is_none()
                 && let Some(to) = self.addresses.get(&broker)
             {
-                self.links.push(Link::new(self.client, node, *to, self.limits));
+                self.links.push(Link::new(self.client, node, *to, self.limits, self.request_timeout));
             }
         }
         let nodes = self.metadata.nodes();

@@ -116,6 +116,7 @@ impl Desk {
             Body::Request(Request::Fetch(request)) => return self.manager.fetch(ctx, cache, origin, &request),
             Body::Request(Request::OffsetsForLeaderEpoch(queries)) => self.manager.offsets_for_leader_epoch(&queries),
             Body::Request(Request::ListOffsets(queries)) => self.manager.list_offsets(&queries),
+            Body::Request(Request::ApiVersions) => Response::ApiVersions,
             Body::Request(Request::LeaderAndIsr(request)) => self.manager.leader_and_isr(ctx, cache, &request),
             Body::Request(Request::Metadata { topics, .. }) => Response::Metadata(cache.respond(topics.as_deref())),
             Body::Request(Request::UpdateMetadata(request)) => {

@@ -10,7 +10,7 @@ use crate::fingerprint::Fingerprint;
 use crate::id::ConnId;
 use crate::kafka::channel::{ChannelId, ConnInput};
 use crate::kafka::config::BrokerConfig;
-use crate::kafka::protocol::{Body, Frame, Origin, Request};
+use crate::kafka::protocol::{Body, Frame, Origin, Request, Response};
 use crate::kafka::{Racks, Timer as KafkaTimer};
 use crate::process::{Input, Loss, Process, TERMINATED};
 use crate::random::Random;
@@ -99,6 +99,9 @@ impl Controller {
                     && !self.spec.defects.has(Defect::MisroutedConnection) =>
             {
                 ctx.close(conn);
+            }
+            Body::Request(Request::ApiVersions) => {
+                ctx.send(conn, Message::Kafka(Frame::response(correlation, Response::ApiVersions)));
             }
             Body::Request(Request::Raft(request)) => self.raft.on_request(ctx, Origin { conn, correlation }, *request),
             Body::Request(request) => {

@@ -75,6 +75,9 @@ impl FakeBroker {
             }
             In::Closed { .. } => self.closed.push(ctx.now),
             In::Message { conn, message: Message::Kafka(Frame { correlation, body: Body::Request(request), .. }) } => {
+                if request == Request::ApiVersions {
+                    return answer(ctx, conn, correlation, Response::ApiVersions);
+                }
                 self.seen.push((ctx.now, conn, request.clone()));
                 self.on_request(ctx, conn, correlation, request);
             }

@@ -160,7 +160,7 @@ fn only_doubtful_metadata_are_renewed() {
 
 #[test]
 fn what_waits_to_be_sent_goes_before_a_question_for_metadata() {
-    let mut harness = producer(2, Span::from_us(800), &[("max.in.flight.requests.per.connection", "1")]);
+    let mut harness = producer(2, Span::from_us(1_200), &[("max.in.flight.requests.per.connection", "1")]);
     for id in [1, 2] {
         harness.broker_mut(id).brokers = vec![BrokerId(1)];
     }

@@ -37,19 +37,9 @@ enum Expecting {
     },
 }
 
-/// Whether a connection can be used: the first question on each is for its versions.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-enum Greeting {
-    #[default]
-    Due,
-    Asked(u32),
-    Done,
-}
-
 #[derive(Clone, Debug, Hash)]
 struct Peer {
     channel: Channel,
-    greeting: Greeting,
     unsent: VecDeque<(u64, RaftRequest, Instant)>,
     /// The request on the wire: its number there, and ours.
     sent: Option<(u32, u64)>,
@@ -150,7 +140,7 @@ impl Network {
         let mut failed = self.look(ctx);
         self.last += 1;
         let number = self.last;
-        let peer = self.peers.entry(to).or_insert_with(|| Peer::new(to, address, self.limits));
+        let peer = self.peers.entry(to).or_insert_with(|| Peer::new(to, address, self.limits, self.request_timeout));
         peer.expecting = Expecting::Answer { number, since: ctx.now };
         // `InterBrokerSendThread.checkDisconnects`: while it waits to connect again, whatever is asked fails.
         if !peer.channel.is_idle() && peer.channel.conn().is_none() {
@@ -226,10 +216,9 @@ impl Network {
 }
 
 impl Peer {
-    fn new(node: BrokerId, to: Address, limits: ChannelLimits) -> Self {
+    fn new(node: BrokerId, to: Address, limits: ChannelLimits, timeout: Span) -> Self {
         Self {
-            channel: Channel::new(ChannelId::Quorum(node), Some(node), to, limits),
-            greeting: Greeting::Due,
+            channel: Channel::new(ChannelId::Quorum(node), Some(node), to, limits).discovering_versions(timeout),
             unsent: VecDeque::new(),
             sent: None,
             expecting: Expecting::Nothing,
@@ -241,10 +230,7 @@ impl Peer {
         if self.unsent.is_empty() || !self.channel.ready(ctx) {
             return;
         }
-        if self.greeting != Greeting::Done {
-            let question = Request::Raft(Box::new(RaftRequest::ApiVersions));
-            self.greeting = Greeting::Asked(self.channel.send(ctx, question, timeout));
-        } else if let Some((number, request, _)) = self.unsent.pop_front() {
+        if let Some((number, request, _)) = self.unsent.pop_front() {
             let correlation = self.channel.send(ctx, Request::Raft(Box::new(request)), timeout);
             self.sent = Some((correlation, number));
         }
@@ -255,9 +241,7 @@ impl Peer {
         match event {
             ChannelEvent::Connected | ChannelEvent::MayReconnect => self.flush(ctx, timeout),
             ChannelEvent::Response { correlation, response } => {
-                if self.greeting == Greeting::Asked(correlation) {
-                    self.greeting = Greeting::Done;
-                } else if let Some((_, number)) = self.sent.take_if(|(sent, _)| *sent == correlation)
+                if let Some((_, number)) = self.sent.take_if(|(sent, _)| *sent == correlation)
                     && let Response::Raft(response) = response
                 {
                     outcomes.push(Outcome { from: node, number, response: Some(*response) });
@@ -265,7 +249,6 @@ impl Peer {
                 self.flush(ctx, timeout);
             }
             ChannelEvent::Disconnected { .. } => {
-                self.greeting = Greeting::Due;
                 let unsent = std::mem::take(&mut self.unsent).into_iter().map(|(number, ..)| number);
                 let failed = self.sent.take().into_iter().map(|(_, number)| number).chain(unsent);
                 outcomes.extend(failed.map(|number| Outcome { from: node, number, response: None }));
