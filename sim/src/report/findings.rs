@@ -74,7 +74,8 @@ pub fn findings(summary: &Summary, judgement: &Judgement, in_quorum: bool) -> Ve
                 found(Weight::High, "availability", format!("{then} acknowledged within 1 s {when}, {before} before"));
             }
             let [now, usual] = [then, before].map(|one| one.latency_p50_ns);
-            if now > PROMPT && now.as_ns() / (100 + SLOWER) > usual.as_ns() / 100 {
+            // Where some leaders are near and others far, the median jumps between the two though nothing is slower.
+            if now > PROMPT.max(before.latency_p99_ns) && now.as_ns() / (100 + SLOWER) > usual.as_ns() / 100 {
                 let text = format!("half of the writes took {} or more {when}, {} before", about(now), about(usual));
                 found(Weight::High, "slowdown", text);
             }
