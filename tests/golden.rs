@@ -7,13 +7,13 @@ use crate::{run, scenario};
 
 /// Scenario, seed, length of the fault phase in seconds, fingerprint.
 const GOLDEN: &[(&str, u64, u64, u64)] = &[
-    ("stretch-cluster", 4, 120, 0x8dd0_b645_31e8_e160),
-    ("stretch-cluster", 7, 300, 0xe61c_44bf_4ede_3ce1),
-    ("stretch-cluster", 101, 300, 0x45f6_9a00_c66f_d72b),
-    ("wan-cut-zero-controllers", 1, 300, 0x279d_49fb_41d8_3147),
-    ("one-way-wan-cut", 2, 300, 0xaced_75a9_e531_098a),
-    ("three-zookeepers-2-1", 3, 300, 0x8a93_f1cc_1c26_cfe1),
-    ("unclean-election-loss", 0, 300, 0x5496_ce4d_2c2f_582b),
+    ("stretch-cluster", 4, 120, 0xc735_578c_0243_f934),
+    ("stretch-cluster", 7, 300, 0xcabb_50c8_cf6b_35bf),
+    ("stretch-cluster", 101, 300, 0x622e_fac3_1ab2_f9e7),
+    ("wan-cut-zero-controllers", 1, 300, 0x8f06_dd8e_936b_862c),
+    ("one-way-wan-cut", 2, 300, 0xfca9_8605_3975_8ded),
+    ("three-zookeepers-2-1", 3, 300, 0x7799_b4ce_2c11_df8e),
+    ("unclean-election-loss", 0, 300, 0x865b_2cff_f72f_e47d),
 ];
 
 #[test]

@@ -144,7 +144,7 @@ impl AdminClient {
             self.network.request_update();
             return;
         };
-        if self.network.ready(ctx, controller) {
+        if self.network.ready_for_admin(ctx, controller) {
             let node = Node::Broker(controller);
             let request = Request::CreateTopics { topics: self.missing.clone(), timeout: REQUEST_TIMEOUT };
             let correlation = self.network.send(ctx, node, request);

@@ -173,8 +173,26 @@ impl Network {
         self.ready_on(ctx, Node::Broker(broker))
     }
 
-    /// The same for one of the connections to a broker.
+    /// The same for one of the connections to a broker. While metadata are due and have not been asked for, no connection is ready
+    /// (`NetworkClient.isReady`): a producer that always has something to send would otherwise never learn who leads.
     pub(in crate::kafka) fn ready_on(&mut self, ctx: &mut Ctx<'_>, node: Node) -> bool {
+        if self.is_update_due(ctx.now) {
+            self.ask_for_metadata(ctx);
+        }
+        self.connect(ctx, node) && !self.is_update_due(ctx.now)
+    }
+
+    /// Whether an admin client can send a request to the broker now: its metadata hold nothing back (`AdminMetadataUpdater`).
+    pub(in crate::kafka) fn ready_for_admin(&mut self, ctx: &mut Ctx<'_>, broker: BrokerId) -> bool {
+        self.connect(ctx, Node::Broker(broker))
+    }
+
+    /// `DefaultMetadataUpdater.isUpdateDue`.
+    fn is_update_due(&self, now: Instant) -> bool {
+        self.is_open && self.in_progress.is_none() && self.metadata.due() <= now
+    }
+
+    fn connect(&mut self, ctx: &mut Ctx<'_>, node: Node) -> bool {
         if let (None, Some(broker)) = (self.link(node), node.broker()) {
             let Some(to) = self.addresses.get(&broker) else { return false };
             self.links.push(Link::new(self.client, node, *to, self.limits, self.request_timeout));
@@ -281,7 +299,7 @@ impl Network {
                 if let Some((_, asked)) = self.in_progress.take_if(|(node, _)| *node == from) {
                     failed.retain(|correlation| *correlation != asked);
                     self.metadata.failed(ctx.now, ctx.random);
-                } else if self.in_progress.is_none() && self.metadata.due() <= ctx.now {
+                } else if self.is_update_due(ctx.now) {
                     // `handleServerDisconnect`: with an update due, that was an attempt at one.
                     self.metadata.failed(ctx.now, ctx.random);
                 }
@@ -322,10 +340,8 @@ impl Network {
         });
     }
 
-    /// Sends a metadata request if one is due and possible, sees to it that one will be otherwise.
-    ///
-    /// `NetworkClient.poll` begins with that (`DefaultMetadataUpdater.maybeUpdate`), when its owner has sent all that it could: a
-    /// producer with one request in flight for each connection, and more to send on all of them, gets no metadata meanwhile.
+    /// Sends a metadata request if one is due and possible, sees to it that one will be otherwise
+    /// (`DefaultMetadataUpdater.maybeUpdate`).
     pub(in crate::kafka) fn poll(&mut self, ctx: &mut Ctx<'_>) {
         if !self.is_open {
             return;
@@ -341,7 +357,14 @@ impl Network {
             self.alarm.at(ctx, due);
             return;
         }
-        // Without a node, or with one that is being dialled, the next event of a channel leads here again.
+        self.ask_for_metadata(ctx);
+    }
+
+    /// Without a node, or with one that is being dialled, the next event of a channel leads here again.
+    fn ask_for_metadata(&mut self, ctx: &mut Ctx<'_>) {
+        if self.recovery.is_on() {
+            self.recovery.tries(ctx.now);
+        }
         if let Some(node) = self.least_loaded_ready(ctx) {
             self.metadata.asked();
             let topics = self.metadata.topics();
@@ -353,7 +376,7 @@ impl Network {
 
     /// Looks up the bootstrap servers again if no broker can be asked, or has answered for too long.
     fn recover(&mut self, ctx: &mut Ctx<'_>) {
-        let wants = self.in_progress.is_none() && self.metadata.due() <= ctx.now;
+        let wants = self.is_update_due(ctx.now);
         if wants {
             self.recovery.tries(ctx.now);
         }

@@ -206,7 +206,7 @@ impl GroupOffsets {
                 }
                 return;
             }
-            Some(broker) if !self.network.ready(ctx, *broker) => return,
+            Some(broker) if !self.network.ready_for_admin(ctx, *broker) => return,
             Some(broker) => (Node::Broker(*broker), question.request(group)),
         };
         let (node, request) = request;

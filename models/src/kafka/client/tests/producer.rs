@@ -159,7 +159,7 @@ fn only_doubtful_metadata_are_renewed() {
 }
 
 #[test]
-fn what_waits_to_be_sent_goes_before_a_question_for_metadata() {
+fn a_question_for_metadata_goes_before_what_waits_to_be_sent() {
     let mut harness = producer(2, Span::from_us(1_200), &[("max.in.flight.requests.per.connection", "1")]);
     for id in [1, 2] {
         harness.broker_mut(id).brokers = vec![BrokerId(1)];
@@ -172,8 +172,8 @@ fn what_waits_to_be_sent_goes_before_a_question_for_metadata() {
     let asks: Vec<bool> = since_first.map(|request| matches!(request, Request::Metadata { .. })).collect();
     assert_eq!(
         asks,
-        [false, false, false, true, false],
-        "the second is refused, then come the other partition and metadata"
+        [false, false, true, false, false],
+        "the second is refused, then come metadata and the other partition"
     );
 }
 
