@@ -1,5 +1,6 @@
 //! Agreement with real ZooKeeper and Kafka: a bounded part of what `sim fidelity` judges.
 
+use models::observation::{Observation, ZkRole};
 use models::time::Span;
 use scenarios::Scenario;
 use scenarios::fault::Fault;
@@ -70,7 +71,7 @@ fn incompatible_shares_are_told_from_compatible_ones() {
 fn every_measured_case_of_kafka_is_repeated_by_its_rig_and_loses_nothing() {
     let suite = Suite::read(&format!("{}\n{{\"schema\": \"kafka-run/1\"}}\n", kafka::KAFKA_3_6_2.trim_end()));
     assert_eq!(suite.skipped.len(), 1, "a line that is no run is passed over: {:?}", suite.skipped);
-    assert_eq!(suite.cases.values().map(Vec::len).sum::<usize>(), 86);
+    assert_eq!(suite.cases.values().map(Vec::len).sum::<usize>(), 104);
     for ((system, case), runs) in &suite.cases {
         assert_eq!(*system, System::Kafka);
         let rig = runs[0].scenario(0).unwrap_or_else(|what| panic!("{case}: {what}"));
@@ -79,6 +80,25 @@ fn every_measured_case_of_kafka_is_repeated_by_its_rig_and_loses_nothing() {
         let told = runs[0].simulate(0).unwrap_or_else(|what| panic!("{case}: {what}"));
         assert_ne!(told.branch, Branch::Stall, "{case}");
         assert_eq!(told.categories.get(&Category::AcknowledgedLost).map(String::as_str), Some("0"), "{case}");
+    }
+}
+
+#[test]
+fn the_zookeeper_server_that_led_in_a_measured_run_leads_in_its_rig() {
+    let line = kafka::KAFKA_3_6_2.lines().find(|line| line.contains("2+2/cut-12")).expect("it was measured");
+    assert!(line.contains("\"zk_leader0\":4"));
+    for (leader, host) in [(1, "zk1.london"), (2, "zk2.london"), (3, "zk3.frankfurt"), (4, "zk4.frankfurt")] {
+        let suite = Suite::read(&line.replace("\"zk_leader0\":4", &format!("\"zk_leader0\":{leader}")));
+        let mut rig = suite.cases.values().flatten().next().expect("it is a run").scenario(1).expect("it has a rig");
+        (rig.faults, rig.phases.faults, rig.phases.quiet_hold) = (Vec::new(), Span::from_secs(1), Span::from_secs(1));
+        let (deployment, mut leaders) = (rig.deployment(), Vec::new());
+        crate::watch(&rig, 1, |seen| {
+            if matches!(seen.what, Observation::ZkRole { role: ZkRole::Leading, .. }) {
+                let host = deployment.processes[usize::from(seen.process.0)].host;
+                leaders.push(rig.topology.hosts[usize::from(host.0)].name.clone());
+            }
+        });
+        assert_eq!(leaders, [host]);
     }
 }
 

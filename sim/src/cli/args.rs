@@ -77,7 +77,7 @@ pub enum Command {
     Compare(CompareArgs),
     /// What disasters cost under each strategy: recovery time, lost records, and what the strategy takes.
     Dr(DrArgs),
-    /// Simulate runs of real ZooKeeper ensembles that were measured, and print where the models agree with them.
+    /// Simulate runs of real ZooKeeper, Kafka and MirrorMaker that were measured, and print where the models agree with them.
     Fidelity(FidelityArgs),
     /// Make a scenario file of your own cluster's files: `server.properties` and `zoo.cfg`, docker-compose, Strimzi; or of an
     /// experiment that was written for another tool.

@@ -1,6 +1,7 @@
 //! The rig of a measured run of Kafka as a scenario: brokers and ZooKeeper servers over two sites, and at each site a host with
 //! two producers and a consumer.
 
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 use models::id::{BrokerId, ClusterId, HostId, Sid};
@@ -62,7 +63,8 @@ pub fn scenario(run: &KafkaRun, at: Span) -> Result<Scenario, String> {
     let Events { faults, supervised, started } = events(run)?;
     let earlier = run.nth_in_cluster.is_some_and(|nth| nth > 1).then(|| {
         let same = faults.first().filter(|_| run.cuts_line() && sessions_outlive_cuts(run));
-        Planned::new(at, EARLIER_CUT.0, same.cloned().unwrap_or_else(cut_between_brokers))
+        // Not `at`: brokers ping ZooKeeper in step with their last request, and the fault would always come at the same point of that.
+        Planned::new(Span::ZERO, EARLIER_CUT.0, same.cloned().unwrap_or_else(cut_between_brokers))
     });
     let at = if earlier.is_some() { at + EARLIER_CUT.0 + EARLIER_CUT.1 } else { at };
     let faults: Vec<Planned> = faults
@@ -154,19 +156,35 @@ fn clients(run: &KafkaRun, site: Site) -> HostId {
     HostId((run.topology.brokers.len() + run.topology.zookeepers.len()) as u16 + site as u16)
 }
 
+/// The ZooKeeper servers, started so that the recorded one leads. Of servers without history the highest id wins that is there when a
+/// quorum is: the leader comes first, then those below it, then the rest. A leader whose id is too low for that trades it for the
+/// lowest one that can win.
+fn servers(run: &KafkaRun) -> Vec<ZooKeeperServer> {
+    let sids = || run.topology.zookeepers.keys().copied();
+    let wins = sids().nth(sids().count() / 2).map_or(run.zk_leader0, |lowest| lowest.max(run.zk_leader0));
+    let place = |(host, recorded): (u16, u8)| {
+        let sid = match recorded {
+            _ if recorded == run.zk_leader0 => wins,
+            _ if recorded == wins => run.zk_leader0,
+            _ => recorded,
+        };
+        let start = match sid.cmp(&wins) {
+            Ordering::Equal => Span::ZERO,
+            Ordering::Less => HEAD_START,
+            Ordering::Greater => HEAD_START * 2,
+        };
+        ZooKeeperServer { sid: Sid(sid), host: HostId(host), start }
+    };
+    let mut servers: Vec<_> = (run.topology.brokers.len() as u16..).zip(sids()).map(place).collect();
+    servers.sort_by_key(|server| server.sid);
+    servers
+}
+
 fn cluster(run: &KafkaRun) -> Result<Cluster, String> {
     let unknown = |expected: String| format!("`versions`: expected {expected}");
     let zookeeper_release = ZooKeeperRelease::parse(&run.versions.zookeeper).map_err(unknown)?;
     let kafka_release = KafkaRelease::parse(&run.versions.kafka).map_err(unknown)?;
-    let first_server = run.topology.brokers.len() as u16;
-    let servers: Vec<ZooKeeperServer> = (first_server..)
-        .zip(run.topology.zookeepers.keys())
-        .map(|(host, sid)| ZooKeeperServer {
-            sid: Sid(*sid),
-            host: HostId(host),
-            start: if *sid == run.zk_leader0 { Span::ZERO } else { HEAD_START },
-        })
-        .collect();
+    let servers = servers(run);
     let (mut zookeeper, mut config) = (
         ZooKeeperConfig { tick_time: 2_000, init_limit: LIMITS.0, sync_limit: LIMITS.1, ..zookeeper_release.server() },
         kafka_release.broker(),
@@ -196,12 +214,15 @@ fn cluster(run: &KafkaRun) -> Result<Cluster, String> {
     })
 }
 
-/// Whether brokers keep their sessions when the line is cut: ZooKeeper's quorum notices first. Otherwise another broker may be the
-/// controller after an earlier cut.
+/// Whether brokers keep their sessions when the line is cut: neither site has a quorum, and ZooKeeper's leader notices that first.
+/// Otherwise other brokers may lead and be the controller after an earlier cut.
 fn sessions_outlive_cuts(run: &KafkaRun) -> bool {
     let number =
         |name: &str, default: u64| settings(run).get(name).and_then(|value| value.parse().ok()).unwrap_or(default);
-    (u64::from(LIMITS.1) + 1) * number("tickTime", 2_000) < number("zookeeper.session.timeout.ms", 18_000)
+    let servers = &run.topology.zookeepers;
+    let has_quorum = |site: &Site| 2 * servers.values().filter(|of| *of == site).count() > servers.len();
+    !Site::ALL.iter().any(has_quorum)
+        && (u64::from(LIMITS.1) + 1) * number("tickTime", 2_000) < number("zookeeper.session.timeout.ms", 18_000)
 }
 
 /// The recorded settings, written as in a configuration file.

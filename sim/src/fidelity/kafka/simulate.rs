@@ -265,8 +265,9 @@ impl Record for Recorder {
         self.losses.observe(seen);
         let (at, process) = (seen.at, seen.process);
         match &seen.what {
-            Observation::FaultBegin { .. } => {
-                // Several faults begin together where everything is killed, and an earlier one may have come before.
+            // An earlier fault may have come before.
+            Observation::FaultBegin { .. } if at >= self.fault => {
+                // Several faults begin together where everything is killed.
                 self.controller_at_fault = self.controller_at_fault.or_else(|| self.controllers.first().copied());
                 self.store.begin();
             }
