@@ -158,7 +158,10 @@ impl<'a> Reader<'a, '_> {
             is_counted: has_id,
             on_host: layers.iter().any(|node| node.text("network_mode") == Some("host")),
         };
-        if !container.image.is_confluent() && !container.is_tool() {
+        // Confluent's images write the file anew, unless the command starts the server without their script.
+        let is_started_by_hand =
+            container.command.contains("server-start") && container.command.contains(".properties");
+        if (!container.image.is_confluent() || is_started_by_hand && !container.is_broker()) && !container.is_tool() {
             container.mounted = self.mounted(layers, &container).or_else(|| self.copied(built.as_ref()?, &container));
             container.read_variables(self.findings);
         }

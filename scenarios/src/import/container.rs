@@ -465,7 +465,9 @@ impl Container {
     pub(super) fn is_broker(&self) -> bool {
         let is_mounted = self.mounted.as_ref().is_some_and(|mounted| mounted.kind == Kind::Broker);
         let is_other = self.is_tool() || self.is_around_kafka() || command::starts_zookeeper_alone(&self.command);
-        (self.connects() || self.is_kraft() || is_mounted) && !is_other
+        // One `env_file` may serve all containers.
+        let is_server = self.image.is_zookeeper() && !self.command.contains("kafka-server-start");
+        (self.connects() || self.is_kraft() || is_mounted) && !is_other && !is_server
     }
 
     /// Whether its name, or that of its image, is one of these with a number perhaps.
@@ -548,6 +550,13 @@ impl Container {
             is_option.then(|| Property { line: *line, key, value: value.clone() })
         };
         let mut properties: Vec<Property> = self.environment.iter().filter_map(option).collect();
+        if matches!(self.replicas, Replicas::Ordinals(_)) && self.has(&["BROKER_ID_COMMAND"]) {
+            // What that command prints is made of the pod's name.
+            properties.insert(
+                0,
+                Property { line: self.line, key: "broker.id".to_owned(), value: "${HOSTNAME##*-}".to_owned() },
+            );
+        }
         // Of what a script leaves open, variables say more.
         let is_given = |property: &Property| properties.iter().any(|known| known.key == property.key);
         let written: Vec<Property> =

@@ -508,3 +508,43 @@ fn node_pools_of_another_cluster_are_told() {
     assert!(errors[0].message.contains("have the label `strimzi.io/cluster: order`"), "{errors:?}");
     assert!(read(&format!("{kafka}{}", pool.replace("order}", "orders}"))).is_ok());
 }
+
+#[test]
+fn pools_that_are_bound_to_zones_stand_there() {
+    let pool = |zone: &str| {
+        let term =
+            format!("{{matchExpressions: [{{key: topology.kubernetes.io/zone, operator: In, values: [{zone}]}}]}}");
+        let affinity = format!(
+            "{{nodeAffinity: {{requiredDuringSchedulingIgnoredDuringExecution: {{nodeSelectorTerms: [{term}]}}}}}}"
+        );
+        format!(
+            "---\napiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaNodePool\nmetadata: {{name: {zone}}}\n\
+             spec: {{replicas: 2, roles: [broker, controller], template: {{pod: {{affinity: {affinity}}}}}}}\n"
+        )
+    };
+    let kafka =
+        "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\nspec: {kafka: {version: 3.7.0}}\n";
+    assert_eq!(read(&format!("{kafka}{}{}", pool("east"), pool("west"))).topology.sites, ["east", "west"]);
+}
+
+#[test]
+fn a_command_makes_ids_of_the_names_of_pods() {
+    let text = "apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: k}\nspec:\n  replicas: 2\n  template:\n    spec:\n      containers:\n      \
+                - {name: k, image: wurstmeister/kafka, env: [{name: KAFKA_ZOOKEEPER_CONNECT, value: z}, {name: BROKER_ID_COMMAND, value: x}]}\n";
+    let ids: Vec<i32> = read(text).cluster.kafka.brokers.iter().map(|broker| broker.id.0).collect();
+    assert_eq!(ids, [0, 1]);
+}
+
+#[test]
+fn racks_that_look_alike_are_told() {
+    let broker = |id: u8, rack: &str| {
+        format!(
+            "  k{id}: {{image: apache/kafka, environment: [KAFKA_ZOOKEEPER_CONNECT=z, KAFKA_BROKER_RACK={rack}]}}\n"
+        )
+    };
+    let imported = read(&format!("services:\n{}{}", broker(1, "East"), broker(2, "east")));
+    assert_eq!(
+        imported.remarks()[0],
+        "`broker.rack`: `East` and `east` are two racks, for Kafka and here; did you mean one?"
+    );
+}

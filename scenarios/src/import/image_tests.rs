@@ -140,3 +140,16 @@ services:
     let brokers: Vec<_> = kafka.brokers.iter().map(|it| (it.id.0, it.config.default_replication_factor)).collect();
     assert_eq!((brokers, kafka.version.as_str()), (vec![(1, 2), (2, 2)], "2.8.0"));
 }
+
+#[test]
+fn a_zookeeper_server_stays_one_with_the_variables_of_brokers() {
+    let text = "services:\n  z: {image: bitnami/zookeeper, env_file: all.env}\n  k: {image: bitnami/kafka, env_file: all.env}\n";
+    assert_eq!(shape(&read(text, &[("all.env", "KAFKA_CFG_ZOOKEEPER_CONNECT=z:2181\n")])), "1001@k | 1@z | 1");
+}
+
+#[test]
+fn a_server_that_is_started_by_hand_in_an_image_of_confluent_reads_what_is_mounted() {
+    let text = "services:\n  k:\n    image: confluentinc/cp-server:7.4.0\n    command: kafka-server-start /etc/kafka/server.properties\n    \
+                volumes: [./k:/etc/kafka]\n";
+    assert_eq!(shape(&read(text, &[("k/server.properties", "broker.id=7\nzookeeper.connect=z\n")])), "7@k | 1@z | 1");
+}

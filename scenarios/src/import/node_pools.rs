@@ -15,6 +15,27 @@ struct Pod {
     id: usize,
     name: String,
     roles: String,
+    /// The one zone to which its pool is bound.
+    zone: Option<String>,
+}
+
+/// The zone in which all pods of a pool have to run, by their affinity.
+pub(super) fn zone(spec: &Node) -> Option<String> {
+    let path = [
+        "template",
+        "pod",
+        "affinity",
+        "nodeAffinity",
+        "requiredDuringSchedulingIgnoredDuringExecution",
+        "nodeSelectorTerms",
+    ];
+    let [term] = path.iter().try_fold(spec, |node, name| node.get(name))?.items() else { return None };
+    let is_of_zones =
+        |it: &&Node| it.text("key").is_some_and(|key| key.ends_with("zone")) && it.text("operator") == Some("In");
+    let [zone] = term.get("matchExpressions")?.items().iter().find(is_of_zones)?.get("values")?.items() else {
+        return None;
+    };
+    zone.scalar().map(str::to_owned)
 }
 
 /// The nodes of the cluster.
@@ -34,13 +55,20 @@ pub(super) fn read(cluster: &Cluster<'_>, pools: &[&Node], findings: &mut Findin
         };
         for _ in 0..spec.and_then(replicas).unwrap_or(1) {
             let id = pods.len();
-            pods.push(Pod { id, name: format!("{name}-{pool}-{id}"), roles: roles.clone() });
+            pods.push(Pod { id, name: format!("{name}-{pool}-{id}"), roles: roles.clone(), zone: spec.and_then(zone) });
         }
     }
     if pods.is_empty() {
         let message =
             "the resource has neither `spec.zookeeper` nor a `KafkaNodePool`: name the file with its node pools too";
         findings.error(Place { file, line }, message);
+    }
+    let are_bound = !pods.is_empty() && pods.iter().all(|pod| pod.zone.is_some());
+    if are_bound {
+        findings.assume(
+            Place { file, line },
+            "nodes stand in the zones to which their pools are bound, which count as racks",
+        );
     }
     let voters = pods.iter().filter(|pod| pod.roles.contains("controller"));
     let voters: Vec<String> = voters.map(|pod| format!("{}@{}:{PORT}", pod.id, pod.name)).collect();
@@ -52,7 +80,9 @@ pub(super) fn read(cluster: &Cluster<'_>, pools: &[&Node], findings: &mut Findin
             ("controller.quorum.voters", voters.join(",")),
         ];
         properties.extend(own.map(|(key, value)| Property { line, key: key.to_owned(), value }));
-        properties.extend(cluster.zone(pod.id));
+        let bound =
+            pod.zone.clone().filter(|_| are_bound).map(|value| Property { line, key: "broker.rack".to_owned(), value });
+        properties.extend(bound.or_else(|| cluster.zone(pod.id)));
         let release = cluster.release.clone();
         Source { machine: Some(pod.name.clone()), is_counted: true, release, ..Source::new(file, line, properties) }
     };

@@ -21,6 +21,7 @@ impl ImportedCluster {
     /// Probable slips, settings in which brokers differ, what was assumed, and options without effect, a line each.
     pub fn remarks(&self) -> Vec<String> {
         let mut remarks = self.slips();
+        remarks.extend(self.racks_alike());
         remarks.extend(self.differences());
         remarks.extend(self.assumed());
         remarks.extend(self.single_replicas());
@@ -34,6 +35,17 @@ impl ImportedCluster {
         let mut by_option: BTreeMap<&str, Vec<&NotModelled>> = BTreeMap::new();
         slips.for_each(|slip| by_option.entry(&slip.option).or_default().push(slip));
         by_option.values().map(|slips| format!("{}{}", slips[0], and_more(slips.len()))).collect()
+    }
+
+    /// Kafka compares racks letter by letter.
+    fn racks_alike(&self) -> Option<String> {
+        let racks =
+            self.cluster.kafka.brokers.iter().filter_map(|broker| Some(broker.config.rack.as_ref()?.0.as_str()));
+        let racks: BTreeSet<&str> = racks.collect();
+        let plain = |rack: &str| rack.trim_matches(|c: char| !c.is_alphanumeric()).to_lowercase();
+        let mut pairs = racks.iter().flat_map(|a| racks.iter().map(move |b| (a, b)));
+        let (a, b) = pairs.find(|(a, b)| a < b && plain(a) == plain(b))?;
+        Some(format!("`broker.rack`: `{a}` and `{b}` are two racks, for Kafka and here; did you mean one?"))
     }
 
     fn differences(&self) -> Vec<String> {

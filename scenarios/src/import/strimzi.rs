@@ -187,7 +187,9 @@ fn resource(
     // Where both are there, this says which counts.
     let mode = metadata.and_then(|metadata| metadata.get("annotations")?.text("strimzi.io/kraft"));
     let zookeeper = spec("zookeeper").filter(|_| mode != Some("enabled"));
-    if let Some(line) = kafka.get("rack").map(|rack| rack.at.line) {
+    let are_bound =
+        zookeeper.is_none() && pools.iter().all(|pool| pool.get("spec").and_then(node_pools::zone).is_some());
+    if let Some(line) = kafka.get("rack").map(|rack| rack.at.line).filter(|_| !are_bound) {
         let who = if zookeeper.is_some() { "brokers and ZooKeeper servers" } else { "nodes" };
         findings.assume(Place { file, line }, format!("{who} are spread evenly over {ZONES} zones"));
     }
