@@ -6,6 +6,7 @@ use std::path::Path;
 use super::brokers::is_modelled;
 use super::command;
 use super::images::Image;
+use super::listeners::Known;
 use super::properties::Property;
 use super::release::Named;
 use super::several::File;
@@ -580,7 +581,19 @@ impl Container {
         let (tagged, named) = (self.image.kafka(), named().and_then(|(_, version, _)| Named::parse(version)));
         // The tag of an image of one's own may count its builds.
         let release = if self.image.is_own() { named.or(tagged) } else { tagged.or(named) };
-        Source { release, ..self.source(properties, aliases) }
+        Source { release, known: self.known(), ..self.source(properties, aliases) }
+    }
+
+    /// How much of a broker's configuration the description tells.
+    fn known(&self) -> Known {
+        let is_scripted = [&self.command, &self.prepared].iter().any(|it| !it.trim().is_empty()) || self.replaces_entry;
+        if is_scripted || self.image.is_own() || self.missing.is_some() {
+            Known::Roughly
+        } else if self.image.is_confluent() && self.mounted.is_none() && matches!(self.replicas, Replicas::FromOne(_)) {
+            Known::ButListeners
+        } else {
+            Known::Partly
+        }
     }
 
     /// The option in the name of a variable that an image of somebody's own making has: `OVERRIDE_MIN_INSYNC_REPLICAS`.

@@ -27,6 +27,7 @@ mod inventory;
 mod jinja;
 mod kraft;
 mod kubernetes;
+mod listeners;
 mod machines;
 mod mirror_maker;
 mod node_pools;
@@ -83,6 +84,8 @@ pub struct ImportedCluster {
     pub not_modelled: Vec<NotModelled>,
     /// What the files do not say and had to be assumed.
     pub assumptions: Vec<Assumption>,
+    /// What a real broker would not start with, although the model runs.
+    pub refusals: Vec<ImportError>,
     /// What was answered besides.
     pub answers: Answers,
 }
@@ -271,6 +274,7 @@ fn import(
         release::tell_mixed(&brokers, &mut findings);
     }
     let brokers = kraft::before_kraft(brokers, answers, &mut findings);
+    brokers.iter().for_each(|source| listeners::check(source, &mut findings));
     if brokers.iter().any(kraft::is_kraft) {
         return kraft::import(brokers, ensemble, answers, findings);
     }
@@ -462,6 +466,7 @@ struct Findings {
     errors: Vec<ImportError>,
     not_modelled: Vec<NotModelled>,
     assumptions: Vec<Assumption>,
+    refusals: Vec<ImportError>,
     /// Options that a deployment fills in, each where it stands first.
     filled_in: Vec<(String, usize, String)>,
 }
@@ -475,13 +480,13 @@ impl Findings {
         answers: &Answers,
     ) -> Result<ImportedCluster, Vec<ImportError>> {
         let filled_in = self.told_filled_in();
-        let Self { mut errors, not_modelled, mut assumptions, .. } = self;
+        let Self { mut errors, not_modelled, mut assumptions, refusals, .. } = self;
         assumptions.splice(0..0, filled_in);
         errors.sort();
         // One template may be wrong for many machines.
         errors.dedup();
         let answers = answers.clone();
-        let imported = ImportedCluster { topology, cluster, not_modelled, assumptions, answers };
+        let imported = ImportedCluster { topology, cluster, not_modelled, assumptions, refusals, answers };
         if errors.is_empty() { Ok(imported) } else { Err(errors) }
     }
 
@@ -499,6 +504,11 @@ impl Findings {
 
     fn error(&mut self, place: Place<'_>, message: impl Into<String>) {
         self.errors.push(ImportError { file: place.file.to_owned(), line: place.line, message: message.into() });
+    }
+
+    /// Notes what Kafka refuses and the model does not need.
+    fn would_not_start(&mut self, place: Place<'_>, message: String) {
+        self.refusals.push(ImportError { file: place.file.to_owned(), line: place.line, message });
     }
 
     fn invalid(&mut self, place: Place<'_>, option: &str, value: &str, expected: &str) {
@@ -566,6 +576,8 @@ mod description_tests;
 mod image_tests;
 #[cfg(test)]
 mod kraft_tests;
+#[cfg(test)]
+mod listener_tests;
 #[cfg(test)]
 mod mirror_tests;
 #[cfg(test)]

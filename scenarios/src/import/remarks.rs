@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Assumption, Findings, ImportedCluster, NotModelled};
+use super::{Assumption, Findings, ImportError, ImportedCluster, NotModelled};
 use crate::cluster::FIXED;
 
 /// Options that brokers differ by in any cluster.
@@ -18,9 +18,10 @@ impl Findings {
 }
 
 impl ImportedCluster {
-    /// Probable slips, settings in which brokers differ, what was assumed, and options without effect, a line each.
+    /// What Kafka would refuse, probable slips, settings in which brokers differ, what was assumed, and options without effect, a line each.
     pub fn remarks(&self) -> Vec<String> {
-        let mut remarks = self.slips();
+        let mut remarks = self.refused();
+        remarks.extend(self.slips());
         remarks.extend(self.racks_alike());
         remarks.extend(self.differences());
         remarks.extend(self.assumed());
@@ -28,6 +29,16 @@ impl ImportedCluster {
         remarks.extend(self.without_defects());
         remarks.extend(without_effect(&self.not_modelled));
         remarks
+    }
+
+    fn refused(&self) -> Vec<String> {
+        let mut by_cause: BTreeMap<&str, BTreeSet<&ImportError>> = BTreeMap::new();
+        self.refusals.iter().for_each(|refusal| _ = by_cause.entry(&refusal.message).or_default().insert(refusal));
+        let tell = |same: &BTreeSet<&ImportError>| {
+            let more = if same.len() > 1 { format!(" ({} places in all)", same.len()) } else { String::new() };
+            Some(format!("Kafka would not start with this: {}{more}", same.first()?))
+        };
+        by_cause.values().filter_map(tell).collect()
     }
 
     fn slips(&self) -> Vec<String> {

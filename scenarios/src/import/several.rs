@@ -102,6 +102,8 @@ pub fn clusters(files: &Files<'_>, beside: Beside<'_>, answers: &Answers) -> Res
     // Files that were put together are told apart again.
     match &mut imported {
         Ok(Imported { clusters, findings, .. }) => {
+            let refusals = clusters.iter_mut().flat_map(|(_, cluster)| &mut cluster.refusals);
+            refusals.for_each(|it| lines.place(&mut it.file, &mut it.line));
             let own = clusters.iter_mut().map(|(_, cluster)| (&mut cluster.assumptions, &mut cluster.not_modelled));
             for (assumptions, not_modelled) in own.chain([(&mut findings.assumptions, &mut findings.not_modelled)]) {
                 assumptions.iter_mut().for_each(|it| lines.place(&mut it.file, &mut it.line));

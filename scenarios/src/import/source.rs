@@ -2,6 +2,7 @@
 
 use models::zk::release::ZooKeeperRelease;
 
+use super::listeners::Known;
 use super::properties::{self, Property};
 use super::release::Named;
 use super::variables::{Variables, fill};
@@ -21,6 +22,7 @@ pub(super) struct Source {
     /// The same of ZooKeeper.
     pub(super) zookeeper: Option<ZooKeeperRelease>,
     pub(super) properties: Vec<Property>,
+    pub(super) known: Known,
     /// Whether it is made of a template for ZooKeeper that lists no servers, whatever fills it in.
     pub(super) is_standalone: bool,
     /// The last line, which stands for what is missing.
@@ -47,7 +49,11 @@ impl Source {
             }
         }
         let is_standalone = jinja::is_template(text) && !text.contains("server.");
-        Self { is_standalone, ..Self::new(file, text.lines().count().max(1), properties) }
+        // Conditions of a template and commands of a script decide which lines count.
+        let is_plain =
+            !text.contains("{%") && !text.contains("<%") && !text.contains("{{") && !written::is_script(text);
+        let known = if is_plain { Known::Wholly } else { Known::Roughly };
+        Self { is_standalone, known, ..Self::new(file, text.lines().count().max(1), properties) }
     }
 
     /// Options that stand in some other file; what is missing is missing on line `end`.
@@ -59,6 +65,7 @@ impl Source {
             release: None,
             zookeeper: None,
             properties,
+            known: Known::Roughly,
             is_standalone: false,
             end,
         }

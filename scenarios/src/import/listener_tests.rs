@@ -1,0 +1,74 @@
+//! Listeners with which Kafka would not start.
+
+use super::{Answers, Files, clusters};
+
+/// What is told of one file, which runs all the same.
+fn told(files: &Files<'_>) -> Vec<String> {
+    let imported = clusters(files, &|_| None, &Answers::default()).unwrap();
+    let remarks = imported.clusters[0].1.remarks();
+    remarks
+        .iter()
+        .map_while(|remark| Some(remark.strip_prefix("Kafka would not start with this: ")?.to_owned()))
+        .collect()
+}
+
+#[test]
+fn what_kafka_refuses_of_listeners_is_told_first() {
+    let (zookeeper, voters) = ("broker.id=1\nzookeeper.connect=z", "node.id=1\ncontroller.quorum.voters=1@a:9093");
+    let both = "process.roles=broker,controller\ncontroller.listener.names=C";
+    for (lines, rest, expected) in [
+        ("listeners=PLAINTEXT://0.0.0.0:9092", zookeeper, "f:1: PLAINTEXT is advertised at 0.0.0.0"),
+        ("listeners=PLAINTEXT://0.0.0.0:9092\nadvertised.host.name=a", zookeeper, ""),
+        ("listeners=PLAINTEXT://:1,plaintext://:2", zookeeper, "f:1: `listeners` has two listeners called PLAINTEXT"),
+        ("listeners=PLAINTEXT://a:1,SSL://b:1", zookeeper, "f:1: `listeners`: PLAINTEXT and SSL both have port 1"),
+        ("listeners=PLAINTEXT://10.0.0.1:1,SSL://[::1]:1", zookeeper, ""),
+        ("listeners=PLAINTEXT://:1,SSL://:2\nadvertised.listeners=PLAINTEXT://a:1,SSL://b:1", zookeeper, ""),
+        ("listeners=PLAINTEXT://:1,OUT://:2", zookeeper, "f:1: the listener OUT has no protocol"),
+        (
+            "listener.security.protocol.map=PLAINTEXT:TLS",
+            zookeeper,
+            "f:1: `listener.security.protocol.map`: `TLS` is none",
+        ),
+        (
+            "\nadvertised.listeners=PLAINTEXT://a:1,SSL://a:2",
+            zookeeper,
+            "f:2: SSL is advertised, and is none of `listeners`",
+        ),
+        ("listeners=SSL://a:1", zookeeper, "f:1: brokers reach each other by PLAINTEXT, which is not advertised"),
+        ("listeners=SSL://a:1\nsecurity.inter.broker.protocol=SSL", zookeeper, ""),
+        ("security.inter.broker.protocol=SSL\ninter.broker.listener.name=SSL", zookeeper, "f:1: only one of"),
+        ("listeners=${ALL}\nadvertised.listeners=PLAINTEXT://a:1,SSL://a:2", zookeeper, ""),
+        ("process.roles=broker,controller", voters, "f:1: `controller.listener.names` is missing"),
+        (&format!("listeners=PLAINTEXT://a:1\n{both}"), voters, "f:1: C of `controller.listener.names` is none"),
+        (&format!("listeners=PLAINTEXT://a:1,C://a:9093\n{both}"), voters, ""),
+        (
+            &format!("listeners=PLAINTEXT://a:1,SSL://a:2,C://a:9093\n{both}"),
+            voters,
+            "f:1: the listener C has no protocol",
+        ),
+    ] {
+        let text = format!("{lines}\n{rest}");
+        let told = told(&Files { brokers: &[("f", &text)], ..Files::default() }).concat();
+        assert!(told.starts_with(expected) && told.is_empty() == expected.is_empty(), "{lines}: {told}");
+    }
+}
+
+#[test]
+fn what_an_image_may_complete_is_not_told() {
+    for (image, more, expected) in [
+        ("confluentinc/cp-kafka:7.4.0", "", 1),
+        ("confluentinc/cp-kafka:7.4.0", ", KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'PLAINTEXT:PLAINTEXT,OUT:SSL'", 0),
+        ("bitnami/kafka:3.4", "", 0),
+        ("bitnami/kafka:3.4", ", KAFKA_LISTENERS: 'PLAINTEXT://:1'", 1),
+        ("own/kafka:3.4", ", KAFKA_LISTENERS: 'PLAINTEXT://:1'", 0),
+    ] {
+        let environment =
+            format!("KAFKA_ZOOKEEPER_CONNECT: z, KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://k:1,OUT://k:2'{more}");
+        let text = format!("services:\n  k:\n    image: {image}\n    environment: {{{environment}}}\n");
+        assert_eq!(
+            told(&Files { descriptions: &[("c.yml", &text)], ..Files::default() }).len(),
+            expected,
+            "{image}{more}"
+        );
+    }
+}

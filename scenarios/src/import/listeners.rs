@@ -1,0 +1,216 @@
+//! What Kafka refuses of a node's listeners (`KafkaConfig.validateValues`, `CoreUtils.listenerListToEndPoints`).
+//!
+//! The model has no listeners, and images and scripts often complete them at the start. So this is told and stops nothing, and only
+//! what is certain is told.
+
+use super::address::split_host;
+use super::source::{Source, is_open};
+use super::{Findings, kraft};
+
+/// How much of what a process reads at its start stands in its source.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Known {
+    /// Any option may be written anew.
+    #[default]
+    Roughly,
+    /// What stands there stays, and more may be added.
+    Partly,
+    /// Nothing is added but `listeners`, after those that are advertised: Confluent's images.
+    ButListeners,
+    /// Kafka's defaults hold for all else.
+    Wholly,
+}
+
+const LISTENERS: &str = "listeners";
+const ADVERTISED: &str = "advertised.listeners";
+const MAP: &str = "listener.security.protocol.map";
+const OF_BROKERS: &str = "inter.broker.listener.name";
+const PROTOCOL: &str = "security.inter.broker.protocol";
+const OF_CONTROLLERS: &str = "controller.listener.names";
+const PROTOCOLS: [&str; 4] = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
+
+/// The option at which Kafka stops, and why.
+type Refusal = (&'static str, String);
+
+#[derive(Clone)]
+struct Listener {
+    name: String,
+    host: String,
+    port: u16,
+}
+
+/// A node's options. Each is `None` where nobody knows what the node will have.
+struct Node<'a> {
+    source: &'a Source,
+    listeners: Option<Vec<Listener>>,
+    advertised: Option<Vec<Listener>>,
+    controllers: Option<Vec<String>>,
+    is_broker: bool,
+    is_controller: bool,
+}
+
+/// Tells the first thing for which Kafka would not start.
+pub(super) fn check(source: &Source, findings: &mut Findings) {
+    if source.known == Known::Roughly || source.option("process.roles").is_some_and(|roles| is_open(&roles.value)) {
+        return;
+    }
+    let node = Node::new(source);
+    let rules = [Node::distinct, Node::protocols, Node::of_controllers, Node::of_brokers, Node::routable];
+    if let Some((key, cause)) = rules.into_iter().find_map(|rule| rule(&node)) {
+        findings.would_not_start(source.place(key), cause);
+    }
+}
+
+fn names(listeners: &[Listener]) -> Vec<&str> {
+    listeners.iter().map(|listener| listener.name.as_str()).collect()
+}
+
+fn parts(list: &str) -> impl Iterator<Item = &str> {
+    list.split(',').map(str::trim).filter(|part| !part.is_empty())
+}
+
+/// A list whose names and ports are known; a deployment may still fill in hosts.
+fn read(source: &Source, key: &str) -> Option<Vec<Listener>> {
+    let listener = |text: &str| {
+        let (name, address) = text.split_once("://")?;
+        let port = address.rsplit_once(':')?.1.parse().ok()?;
+        let is_name = name.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '_' | '-')) && !is_open(name);
+        is_name.then(|| Listener { name: name.to_uppercase(), host: split_host(address).0.to_owned(), port })
+    };
+    parts(&source.option(key)?.value).map(listener).collect::<Option<Vec<_>>>().filter(|list| !list.is_empty())
+}
+
+impl<'a> Node<'a> {
+    fn new(source: &'a Source) -> Self {
+        let (is_broker, is_controller) = if kraft::is_kraft(source) { kraft::roles(source) } else { (true, false) };
+        let mut node = Self {
+            source,
+            listeners: read(source, LISTENERS),
+            advertised: read(source, ADVERTISED),
+            controllers: None,
+            is_broker,
+            is_controller,
+        };
+        let named = source.value(OF_CONTROLLERS).map(|list| parts(list).map(str::to_uppercase).collect());
+        node.controllers = named.or_else(|| node.lacks(OF_CONTROLLERS).then(Vec::new));
+        if node.lacks(LISTENERS) && source.known == Known::Wholly {
+            node.listeners = Some(vec![Listener { name: PROTOCOLS[0].to_owned(), host: String::new(), port: 9092 }]);
+        }
+        // Before 3.0 these stand in for `advertised.listeners`.
+        if [ADVERTISED, "advertised.host.name", "advertised.port"].iter().all(|key| node.lacks(key)) {
+            let own = |(all, others): (&Vec<Listener>, &Vec<String>)| {
+                all.iter().filter(|it| !others.contains(&it.name)).cloned().collect()
+            };
+            node.advertised = node.listeners.as_ref().zip(node.controllers.as_ref()).map(own);
+        }
+        node
+    }
+
+    /// Whether the node is known to start without an option.
+    fn lacks(&self, key: &str) -> bool {
+        self.source.known != Known::Partly && self.source.option(key).is_none()
+    }
+
+    /// The option that says what is advertised.
+    fn advertising(&self) -> &'static str {
+        if self.source.option(ADVERTISED).is_some() { ADVERTISED } else { LISTENERS }
+    }
+
+    fn lists(&self) -> impl Iterator<Item = (&'static str, &Vec<Listener>)> {
+        [(LISTENERS, &self.listeners), (self.advertising(), &self.advertised)]
+            .into_iter()
+            .filter_map(|(key, list)| Some((key, list.as_ref()?)))
+    }
+
+    fn distinct(&self) -> Option<Refusal> {
+        self.lists().find_map(|(key, list)| {
+            let mut pairs =
+                list.iter().enumerate().flat_map(|(at, one)| list[..at].iter().map(move |other| (other, one)));
+            pairs.find_map(|(a, b)| {
+                // Later releases let an address of IPv4 and one of IPv6 share a port, and advertised listeners any.
+                let may_share = key != LISTENERS || a.port == 0 || [a, b].iter().any(|it| it.host.contains(':'));
+                if a.name == b.name {
+                    Some((key, format!("`{key}` has two listeners called {}", a.name)))
+                } else {
+                    (a.port == b.port && !may_share)
+                        .then(|| (key, format!("`{key}`: {} and {} both have port {}", a.name, b.name, a.port)))
+                }
+            })
+        })
+    }
+
+    fn protocols(&self) -> Option<Refusal> {
+        let mut mapped: Vec<String> = Vec::new();
+        if self.lacks(MAP) {
+            mapped.extend(PROTOCOLS.map(str::to_owned));
+            let is_secured = self.lists().flat_map(|(_, list)| names(list)).any(|name| PROTOCOLS[1..].contains(&name));
+            mapped.extend(self.controllers.clone()?.into_iter().filter(|_| !is_secured));
+        } else {
+            for entry in parts(self.source.value(MAP)?) {
+                let (name, protocol) = entry.rsplit_once(':')?;
+                if !PROTOCOLS.contains(&protocol.trim().to_uppercase().as_str()) {
+                    return Some((MAP, format!("`{MAP}`: `{protocol}` is none of {}", PROTOCOLS.join(", "))));
+                }
+                mapped.push(name.trim().to_uppercase());
+            }
+        }
+        let listed = self.lists().flat_map(|(key, list)| list.iter().map(move |it| (key, &it.name)));
+        let of_controllers = self.controllers.iter().flatten().filter(|_| kraft::is_kraft(self.source));
+        let (key, name) =
+            listed.chain(of_controllers.map(|name| (OF_CONTROLLERS, name))).find(|(_, name)| !mapped.contains(name))?;
+        Some((
+            if self.source.option(key).is_some() { key } else { MAP },
+            format!("the listener {name} has no protocol in `{MAP}`"),
+        ))
+    }
+
+    fn of_controllers(&self) -> Option<Refusal> {
+        let controllers = self.controllers.as_ref().filter(|_| kraft::is_kraft(self.source))?;
+        if controllers.is_empty() {
+            return Some((
+                "process.roles",
+                format!("`{OF_CONTROLLERS}` is missing, which every node of KRaft mode needs"),
+            ));
+        }
+        let listeners = names(self.listeners.as_ref()?);
+        let wrong = controllers.iter().find(|name| listeners.contains(&name.as_str()) != self.is_controller);
+        let cause = match (wrong, listeners.iter().find(|name| !controllers.iter().any(|own| own == *name))) {
+            (Some(name), _) if self.is_controller => {
+                format!("{name} of `{OF_CONTROLLERS}` is none of `listeners`: {}", listeners.join(", "))
+            }
+            (Some(name), _) => format!("the node is no controller, and `listeners` has {name} of `{OF_CONTROLLERS}`"),
+            (None, Some(name)) if !self.is_broker => {
+                format!("the node is no broker, and {name} of `listeners` is not in `{OF_CONTROLLERS}`")
+            }
+            (None, _) => return None,
+        };
+        Some((LISTENERS, cause))
+    }
+
+    fn of_brokers(&self) -> Option<Refusal> {
+        let source = Some(self.source).filter(|_| self.is_broker)?;
+        if source.value(OF_BROKERS).is_some() && source.value(PROTOCOL).is_some() {
+            return Some((PROTOCOL, format!("only one of `{OF_BROKERS}` and `{PROTOCOL}` may be set")));
+        }
+        let (key, advertised) = (self.advertising(), names(self.advertised.as_ref()?));
+        let own = source.value(OF_BROKERS).or_else(|| source.value(PROTOCOL).filter(|_| self.lacks(OF_BROKERS)));
+        let own =
+            own.or((self.lacks(OF_BROKERS) && self.lacks(PROTOCOL)).then_some(PROTOCOLS[0])).map(str::to_uppercase);
+        if let Some(own) = own.filter(|own| !advertised.contains(&own.as_str())) {
+            let cause = format!(
+                "brokers reach each other by {own}, which is not advertised; `{OF_BROKERS}` can name another one"
+            );
+            return Some((key, cause));
+        }
+        let listeners = names(self.listeners.as_ref()?);
+        let is_of_controllers = |name: &str| self.controllers.iter().flatten().any(|own| own == name);
+        let stranger = advertised.into_iter().find(|name| !listeners.contains(name) && !is_of_controllers(name))?;
+        Some((key, format!("{stranger} is advertised, and is none of `listeners`: {}", listeners.join(", "))))
+    }
+
+    fn routable(&self) -> Option<Refusal> {
+        let (key, listener) = (self.advertising(), self.advertised.as_ref()?.iter().find(|it| it.host == "0.0.0.0")?);
+        let hint = if key == LISTENERS { ", for want of `advertised.listeners`" } else { "" };
+        Some((key, format!("{} is advertised at 0.0.0.0, which nobody can dial{hint}", listener.name)))
+    }
+}
