@@ -11,8 +11,10 @@ use super::ansible_files::Loaded;
 use super::brokers::is_modelled;
 use super::images::Image;
 use super::inventory::{Host, Inventory, Variables};
+use super::played::Played;
 use super::properties::Property;
 use super::release::Named;
+use super::setup::{self, Origin, Stored, Text, paths, shell};
 use super::several::{File, Files};
 use super::source::Source;
 use super::{Beside, Findings, Place, jinja, kraft, programs};
@@ -49,41 +51,56 @@ enum Role {
 }
 
 /// Everything that is known of a deployment.
-struct Deployment<'a> {
+pub(super) struct Deployment<'a> {
     inventory: Inventory,
-    environment: Environment<'static>,
+    pub(super) environment: Environment<'static>,
     /// Variables of each machine, and those of none, where no inventory names any.
-    known: BTreeMap<String, Variables>,
+    pub(super) known: BTreeMap<String, Variables>,
     /// Other names of machines.
     aliases: BTreeMap<String, String>,
-    templates: &'a Files<'a>,
+    templates: Files<'a>,
 }
 
-/// The brokers and the ensemble of a deployment; nothing if the files are of none.
+/// The brokers and the ensemble of a deployment; nothing if the files are of none. Tasks count if it `follows` them.
 pub(super) fn read(
     files: &Files<'_>,
     beside: Beside<'_>,
+    follows: bool,
     findings: &mut Findings,
 ) -> Option<(Vec<Source>, Vec<Source>)> {
-    let is_template = |(_, text): &&File<'_>| jinja::is_template(text);
-    let has_template = files.brokers.iter().chain(files.ensembles).any(|file| is_template(&file));
-    if files.deployments.is_empty() && !has_template || !files.brokers.iter().all(|file| is_template(&file)) {
+    let is_template = |(_, text): &File<'_>| jinja::is_template(text);
+    if files.deployments.is_empty() && !files.brokers.iter().chain(files.ensembles).any(is_template) {
         return None;
     }
     let whole = [files.brokers, files.ensembles].map(|files| jinja::with_includes(files, beside));
     let [brokers, ensembles] = whole
         .each_ref()
         .map(|files| -> Vec<File<'_>> { files.iter().map(|(file, text)| (*file, text.as_str())).collect() });
+    let are_templates = files.brokers.iter().all(is_template);
     let files = &Files { brokers: &brokers, ensembles: &ensembles, ..*files };
-    let loaded = Loaded::read(files, beside, findings)?;
-    let seen_by = |templates| Deployment::new(loaded.inventory.clone(), loaded.variables_for(templates), files);
-    let brokers = seen_by(files.brokers).brokers(findings);
-    let ensemble = seen_by(files.ensembles).ensemble(&brokers, findings);
+    let mut found = Findings::default();
+    let mut loaded = Loaded::read(files, beside, &mut found);
+    let follows = follows && files.descriptions.is_empty();
+    let played = if follows { Played::new(&mut loaded, files, beside, &mut found) } else { Played::default() };
+    if played.brokers.is_empty() && !(are_templates && loaded.is_deployment(!files.brokers.is_empty())) {
+        findings.errors.extend(found.errors.into_iter().filter(|_| are_templates));
+        return None;
+    }
+    loaded.tell(findings);
+    findings.take_over(found);
+    let seen_by = |templates: &[File<'_>]| {
+        let paths: Vec<&str> = templates.iter().map(|(file, _)| *file).collect();
+        Deployment { templates: *files, ..Deployment::seen_by(&loaded, &paths) }
+    };
+    let brokers = seen_by(files.brokers).brokers(&played, findings);
+    let ensemble = seen_by(files.ensembles).ensemble(&brokers, &played, findings);
     Some((brokers, ensemble))
 }
 
-impl<'a> Deployment<'a> {
-    fn new(mut inventory: Inventory, files: Vec<(String, Variables)>, templates: &'a Files<'a>) -> Self {
+impl Deployment<'_> {
+    /// With the variables that the roles of these files see.
+    pub(super) fn seen_by(loaded: &Loaded, of_roles: &[&str]) -> Self {
+        let (mut inventory, files) = (loaded.inventory.clone(), loaded.variables_for(of_roles));
         let (mut defaults, mut others) = (Variables::new(), Variables::new());
         for (path, variables) in files {
             // What follows the folder names a group or a machine.
@@ -118,7 +135,10 @@ impl<'a> Deployment<'a> {
             all.extend(others.clone());
             known.insert(String::new(), all);
         }
-        let aliases = aliases(&known);
+        for (host, facts) in &loaded.facts {
+            known.entry(host.clone()).or_default().extend(facts.clone());
+        }
+        let (aliases, templates) = (aliases(&known), Files::default());
         let mut deployment = Self { inventory, environment: jinja::environment(), known, aliases, templates };
         deployment.resolve();
         deployment
@@ -141,7 +161,7 @@ impl<'a> Deployment<'a> {
     }
 
     /// What all machines know of all.
-    fn shared(&self) -> Variables {
+    pub(super) fn shared(&self) -> Variables {
         let names = |names: Vec<&str>| names.into_iter().map(Value::from).collect::<Value>();
         let groups = self.inventory.groups.iter().map(|group| group.name.as_str()).chain(["all"]);
         let groups = Value::from_pairs(groups.map(|name| (name.to_owned(), names(self.inventory.members(name)))));
@@ -162,11 +182,49 @@ impl<'a> Deployment<'a> {
         all
     }
 
-    fn context(&self, host: &str, shared: &Variables) -> Value {
-        let mut all = if host.is_empty() { Variables::new() } else { facts(host) };
+    pub(super) fn context(&self, host: &str, shared: &Variables) -> Value {
+        Value::from_pairs(self.variables(host, shared))
+    }
+
+    /// All that a machine knows.
+    pub(super) fn variables(&self, host: &str, shared: &Variables) -> Variables {
+        let mut all = Variables::new();
+        if !host.is_empty() {
+            all = facts(host);
+            let groups = self.inventory.groups.iter().map(|group| group.name.as_str());
+            all.insert(
+                "group_names".to_owned(),
+                groups.filter(|name| self.inventory.members(name).contains(&host)).collect(),
+            );
+        }
         all.extend(shared.clone());
         all.extend(self.known.get(host).cloned().unwrap_or_default());
-        Value::from_pairs(all)
+        all
+    }
+
+    /// The machines that run Kafka, by their groups. Without an inventory one stands for all.
+    pub(super) fn nodes(&self) -> Vec<String> {
+        let mut hosts = self.hosts(Role::Broker);
+        hosts.extend(self.hosts(Role::Controller).into_iter().filter(|host| !hosts.contains(host)).collect::<Vec<_>>());
+        if self.inventory.hosts.is_empty() {
+            vec![String::new()]
+        } else {
+            hosts.into_iter().map(str::to_owned).collect()
+        }
+    }
+
+    /// The same of ZooKeeper. Where no group is called after it, there are no other machines than those of Kafka.
+    pub(super) fn servers(&self) -> Vec<String> {
+        let own = self.hosts(Role::Server);
+        if own.is_empty() { self.nodes() } else { own.into_iter().map(str::to_owned).collect() }
+    }
+
+    /// The template that was named for a machine of Kafka.
+    pub(super) fn template<'t>(&self, host: &str, templates: &'t [File<'t>]) -> Option<&'t File<'t>> {
+        let is_broker = host.is_empty() || self.hosts(Role::Broker).contains(&host);
+        let (own, other) = if is_broker { ("broker", "controller") } else { ("controller", "broker") };
+        let template = templates.iter().find(|(file, _)| paths::name(file).contains(own));
+        template.or_else(|| templates.iter().find(|(file, _)| !paths::name(file).contains(other))).or(templates.first())
     }
 
     /// The machines of groups that are called after what runs there.
@@ -196,33 +254,32 @@ impl<'a> Deployment<'a> {
         hosts
     }
 
-    fn brokers(&self, findings: &mut Findings) -> Vec<Source> {
+    fn brokers(&self, played: &Played, findings: &mut Findings) -> Vec<Source> {
         let shared = self.shared();
         let templates = self.templates.brokers;
+        let on = |host: &str, source: Source| {
+            let machine = (!host.is_empty()).then(|| self.machine(host).to_owned());
+            let release = self.kafka(host).or_else(|| played.kafka.clone());
+            Source { is_counted: machine.is_some(), machine, release, ..source }
+        };
+        if !played.brokers.is_empty() && (played.is_whole || self.inventory.hosts.is_empty() && templates.len() == 1) {
+            return played.brokers.iter().map(|file| on(&file.host, self.source(&file.text, findings))).collect();
+        }
         if self.inventory.hosts.is_empty() {
             let context = self.context("", &shared);
-            let release = self.kafka("");
-            let of = |file| Source { release: release.clone(), ..self.filled(file, &context, findings) };
-            return templates.iter().map(of).collect();
+            return templates.iter().map(|file| on("", self.filled(file, &context, findings))).collect();
         }
-        let brokers = self.hosts(Role::Broker);
-        let controllers = self.hosts(Role::Controller);
-        let alone = controllers.iter().filter(|host| !brokers.contains(host));
-        let all = brokers.iter().map(|host| (*host, Role::Broker)).chain(alone.map(|host| (*host, Role::Controller)));
-        let mut sources = Vec::new();
-        for (index, (host, role)) in all.enumerate() {
-            let context = self.context(host, &shared);
-            let own = if role == Role::Broker { "broker" } else { "controller" };
-            let other = if role == Role::Broker { "controller" } else { "broker" };
-            let name = |file: &File<'_>| file.0.rsplit('/').next().unwrap_or_default().to_owned();
-            let template = templates.iter().find(|file| name(file).contains(own));
-            let template = template.or_else(|| templates.iter().find(|file| !name(file).contains(other)));
-            let source = match template.or(templates.first()) {
-                Some(template) => self.filled(template, &context, findings),
-                None => self.told(host, role, index, findings),
-            };
-            let release = self.kafka(host);
-            sources.push(Source { machine: Some(self.machine(host).to_owned()), is_counted: true, release, ..source });
+        let (brokers, mut sources) = (self.hosts(Role::Broker), Vec::new());
+        for (index, host) in self.nodes().iter().enumerate() {
+            let role = if brokers.contains(&host.as_str()) { Role::Broker } else { Role::Controller };
+            let own: Vec<&Stored> = played.brokers.iter().filter(|file| file.host == *host).collect();
+            match self.template(host, templates) {
+                _ if !own.is_empty() => {
+                    sources.extend(own.iter().map(|file| on(host, self.source(&file.text, findings))));
+                }
+                Some(template) => sources.push(on(host, self.filled(template, &self.context(host, &shared), findings))),
+                None => sources.push(on(host, self.told(host, role, index, findings))),
+            }
         }
         sources
     }
@@ -233,24 +290,64 @@ impl<'a> Deployment<'a> {
     }
 
     /// A template as a machine gets it.
-    fn filled(&self, (file, text): &File<'_>, context: &Value, findings: &mut Findings) -> Source {
+    pub(super) fn rendered(&self, (file, text): &(&str, impl AsRef<str>), context: &Value) -> Text {
+        let (text, first) = (text.as_ref(), Origin::new(file, 1));
         let Some((filled, numbers)) = jinja::fill(&self.environment, text, context) else {
-            return Source::read(file, text, findings);
+            return Text::standing(text, &first);
         };
-        let mut source = Source::read(file, &self.named(&filled), findings);
-        let written = |line: usize| text.lines().nth(line - 1)?.split_once('=');
-        for property in &mut source.properties {
-            property.line = numbers.get(property.line - 1).copied().unwrap_or(property.line);
+        let mut filled = Text::numbered(&filled, |index| first.at(numbers.get(index).copied().unwrap_or(index + 1)));
+        for line in filled.lines.iter_mut().filter(|line| line.text.trim_end().ends_with('=')) {
             // Nothing is known of what stands there, rather than that there is nothing.
-            if property.value.trim().is_empty()
-                && let Some((_, value)) = written(property.line).filter(|(_, value)| jinja::is_template(value))
-            {
-                value.clone_into(&mut property.value);
+            let written = text.lines().nth(line.origin.line.saturating_sub(1)).and_then(|it| it.split_once('='));
+            line.text.extend(written.map(|(_, value)| value).filter(|value| jinja::is_template(value)));
+        }
+        filled
+    }
+
+    /// An argument of a task with its variables filled in. Those that nobody knows become placeholders.
+    pub(super) fn text(&self, text: &str, context: &Value) -> String {
+        let mut text = text.to_owned();
+        // What is filled in may hold further variables.
+        for _ in 0..ROUNDS {
+            match jinja::is_template(&text).then(|| self.environment.render_str(&text, context.clone())) {
+                Some(Ok(filled)) => text = filled,
+                Some(Err(_)) if text.contains("{%") => return self.rendered(&("", &text), context).plain(),
+                _ => break,
             }
         }
-        source.end = text.lines().count().max(1);
-        source.is_standalone = !text.contains("server.");
+        let (mut filled, mut rest) = (String::new(), text.as_str());
+        while let Some((before, (inner, after))) =
+            rest.split_once("{{").and_then(|(a, b)| Some((a, b.split_once("}}")?)))
+        {
+            let value = self.environment.render_str(&format!("{{{{{inner}}}}}"), context.clone()).ok();
+            filled.push_str(before);
+            filled.push_str(&value.filter(|it| !jinja::is_template(it)).unwrap_or_else(|| shell::open(inner)));
+            rest = after;
+        }
+        filled + rest
+    }
+
+    /// The options of a file that lies on a machine.
+    fn source(&self, text: &Text, findings: &mut Findings) -> Source {
+        let mut text = text.clone();
+        text.lines.iter_mut().for_each(|line| line.text = self.named(&line.text).trim_end_matches('\n').to_owned());
+        let mut source = setup::source(&text, findings);
+        let templates = self.templates.brokers.iter().chain(self.templates.ensembles);
+        match templates.into_iter().find(|(file, _)| *file == source.file) {
+            Some((_, text)) => {
+                (source.end, source.is_standalone) = (text.lines().count().max(1), !text.contains("server."));
+            }
+            // A template may list servers that nobody knows here.
+            None => source.is_standalone &= text.is_shipped,
+        }
         source
+    }
+
+    fn filled(&self, template: &File<'_>, context: &Value, findings: &mut Findings) -> Source {
+        let mut text = self.rendered(template, context);
+        // A template of which nothing is left is still the file that lacks something.
+        text.append(Text::written("#", &Origin::new(template.0, 1)));
+        self.source(&text, findings)
     }
 
     /// A text in which machines have the names that the inventory gives them.
@@ -340,7 +437,7 @@ impl<'a> Deployment<'a> {
         Source::new(file, line, properties)
     }
 
-    fn ensemble(&self, brokers: &[Source], findings: &mut Findings) -> Vec<Source> {
+    fn ensemble(&self, brokers: &[Source], played: &Played, findings: &mut Findings) -> Vec<Source> {
         if self.templates.ensembles.is_empty() && brokers.iter().all(kraft::is_kraft) {
             return Vec::new();
         }
@@ -350,9 +447,14 @@ impl<'a> Deployment<'a> {
             // There are no other machines.
             servers = self.hosts(Role::Broker);
         }
+        if played.is_whole && !played.servers.is_empty() {
+            servers = played.servers.iter().map(|file| file.host.as_str()).filter(|host| !host.is_empty()).collect();
+            servers.dedup();
+        }
         let (template, host) = (self.templates.ensembles.first(), servers.first().copied().unwrap_or_default());
         let place = self.inventory.hosts.iter().find(|it| it.name == host);
         let mut source = match (template, place) {
+            _ if !played.servers.is_empty() => self.source(&played.servers[0].text, findings),
             (Some(template), _) => self.filled(template, &self.context(host, &shared), findings),
             (None, Some(place)) => {
                 let usual = [("dataDir", "/data"), ("tickTime", "2000"), ("initLimit", "5"), ("syncLimit", "2")];
@@ -367,7 +469,9 @@ impl<'a> Deployment<'a> {
             (None, None) => return Vec::new(),
         };
         let release = self.release(host, &["zookeeper", "zk"]);
-        source.zookeeper = release.and_then(|(version, _)| Image::new(format!("zookeeper:{version}")).zookeeper());
+        source.zookeeper = release
+            .and_then(|(version, _)| Image::new(format!("zookeeper:{version}")).zookeeper())
+            .or(played.zookeeper);
         let mut listed: Vec<&mut Property> =
             source.properties.iter_mut().filter(|property| property.key.starts_with("server.")).collect();
         if !listed.is_empty() {
@@ -402,7 +506,7 @@ impl<'a> Deployment<'a> {
     }
 
     /// The release of Kafka on a machine.
-    fn kafka(&self, host: &str) -> Option<Named> {
+    pub(super) fn kafka(&self, host: &str) -> Option<Named> {
         let named = self.release(host, &["kafka"]).and_then(|(version, is_confluent)| {
             let image = if is_confluent { "confluentinc/cp-kafka" } else { "apache/kafka" };
             Image::new(format!("{image}:{version}")).kafka()
@@ -550,7 +654,7 @@ fn way_to(variables: &Variables) -> Option<(&str, Option<&Value>)> {
 }
 
 /// A variable's value with others put in; as it is where they are not known.
-fn resolved(environment: &Environment<'_>, value: &Value, context: &Value) -> Value {
+pub(super) fn resolved(environment: &Environment<'_>, value: &Value, context: &Value) -> Value {
     match value.kind() {
         ValueKind::String => {
             let text = value.to_string();

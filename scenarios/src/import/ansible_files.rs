@@ -1,8 +1,11 @@
 //! Which files Ansible reads for a deployment: inventories, and variables wherever they may stand.
 
+use std::collections::BTreeMap;
+
 use super::inventory::{self, Inventory, Variables};
-use super::several::{File, Files};
-use super::{Beside, Findings, Place, is_yaml, jinja, project};
+use super::several::Files;
+use super::{Beside, Findings, Place, is_yaml, jinja, project, tasks};
+use crate::experiments::document::as_meant;
 use crate::yaml::node::{self, Node, Value as Held};
 
 /// Most roles that are followed from those of the templates.
@@ -20,32 +23,51 @@ pub(super) fn is_its(node: &Node) -> bool {
             let others = ["services", "apiVersion", "kind", "version", "scenario", "topology"];
             inventory::is_yaml(node) || !entries.iter().any(|(key, _)| others.contains(&key.name.as_str()))
         }
-        Held::List(items) => items.iter().all(|item| item.get("hosts").is_some()),
+        Held::List(items) => items.iter().all(is_play) || items.iter().any(|item| tasks::followed(item).is_some()),
         Held::Scalar(_) => false,
     }
 }
 
+/// Whether a text holds plays.
+pub(super) fn is_playbook(text: &str) -> bool {
+    node::documents(text).is_ok_and(|documents| documents.iter().flat_map(Node::items).any(is_play))
+}
+
+/// Whether an item of a list is a play, or names a file with more of them.
+pub(super) fn is_play(item: &Node) -> bool {
+    item.get("hosts").is_some()
+        || tasks::module(item, &["import_playbook"]).is_some()
+        || item.entries().len() == 1 && item.get("include").is_some()
+}
+
 /// Machines and variables as the files have them.
+#[derive(Default)]
 pub(super) struct Loaded {
     pub(super) inventory: Inventory,
     /// By the path of their file: those that lie where Ansible looks.
     found: Vec<(String, Variables)>,
     /// Those that were named, which go before all others.
     named: Vec<(String, Variables)>,
+    /// Those that are no YAML, each with the line and the cause.
+    unread: BTreeMap<String, (usize, String)>,
+    /// What tasks have set, by machine. That goes before what any file says.
+    pub(super) facts: BTreeMap<String, Variables>,
+    /// The playbooks and the files of tasks that were named.
+    pub(super) playbooks: Vec<(String, Node)>,
 }
 
 impl Loaded {
-    /// Reads the files that are named and those that go with them; nothing if they tell of no deployment.
-    pub(super) fn read(files: &Files<'_>, beside: Beside<'_>, findings: &mut Findings) -> Option<Self> {
-        let mut loaded = Self { inventory: Inventory::default(), found: Vec::new(), named: Vec::new() };
+    /// Reads the files that are named and those that go with them.
+    pub(super) fn read(files: &Files<'_>, beside: Beside<'_>, findings: &mut Findings) -> Self {
+        let mut loaded = Self::default();
         let (mut inventories, mut of_plays) = (Vec::new(), Vec::new());
         for (file, text) in files.deployments {
-            if !is_yaml(file) && !is_variables(file) {
+            if !is_yaml(file) && !is_variables(file) || inventory::is_ini_in_disguise(text) {
                 loaded.inventory.add_ini(file, text);
                 inventories.push(*file);
                 continue;
             }
-            match node::documents(text) {
+            match node::documents(&as_meant(text)) {
                 Ok(documents) if documents.iter().any(inventory::is_yaml) => {
                     documents.iter().for_each(|document| loaded.inventory.add_yaml(file, document));
                     inventories.push(*file);
@@ -54,34 +76,73 @@ impl Loaded {
                     loaded.named.extend(documents.iter().map(|it| ((*file).to_owned(), all_variables(it))));
                     let lists = documents.iter().flat_map(Node::items).filter_map(|play| play.get("vars_files"));
                     of_plays.extend(lists.flat_map(Node::items).filter_map(Node::scalar).map(|name| path(file, name)));
+                    let lists = documents.into_iter().filter(|it| !it.items().is_empty());
+                    loaded.playbooks.extend(lists.map(|it| ((*file).to_owned(), it)));
                 }
                 Err((at, message)) => findings.error(Place { file, line: at.line }, message),
             }
         }
         let templates = files.brokers.iter().chain(files.ensembles).filter(|(_, text)| jinja::is_template(text));
         let templates: Vec<&str> = templates.map(|(file, _)| *file).collect();
+        let playbooks: Vec<String> = loaded.playbooks.iter().map(|(file, _)| file.clone()).collect();
+        inventories.extend(playbooks.iter().map(String::as_str));
         let mut paths = of_inventory(&loaded.inventory, &inventories);
         paths.extend(of_roles(&templates, beside));
         paths.into_iter().chain(of_plays).for_each(|path| loaded.look_at(&path, beside));
-        let mut names: Vec<&str> = loaded.found.iter().map(|(path, _)| path.as_str()).collect();
+        loaded
+    }
+
+    /// Whether the files tell of a deployment.
+    pub(super) fn is_deployment(&self, has_templates: bool) -> bool {
+        !self.inventory.hosts.is_empty() || has_templates && !(self.found.is_empty() && self.named.is_empty())
+    }
+
+    /// Says which files were read that nobody named, and which could not be.
+    pub(super) fn tell(&self, findings: &mut Findings) {
+        for (file, (line, why)) in &self.unread {
+            findings.assume(Place { file, line: *line }, format!("the variables of this file are left out: {why}"));
+        }
+        let mut names: Vec<&str> =
+            self.found.iter().filter(|(_, all)| !all.is_empty()).map(|(path, _)| path.as_str()).collect();
         names.dedup();
         if let Some(file) = names.first() {
             let text = format!("variables of {} count too, as for Ansible", names.join(", "));
             findings.assume(Place { file, line: 1 }, text);
         }
-        let has_variables = !loaded.found.is_empty() || !loaded.named.is_empty();
-        (!loaded.inventory.hosts.is_empty() || has_variables && !files.brokers.is_empty()).then_some(loaded)
+    }
+
+    /// Reads the variables of the role that a file is of; whether any are new.
+    pub(super) fn add_role(&mut self, file: &str, beside: Beside<'_>) -> bool {
+        self.add(&of_roles(&[file], beside), beside)
+    }
+
+    /// The same of the files that a play names.
+    pub(super) fn add_play(&mut self, file: &str, play: &Node, beside: Beside<'_>) -> bool {
+        let mut names = Vec::new();
+        play.get("vars_files").into_iter().for_each(|list| list.scalars(&mut names));
+        let places = names.iter().flat_map(|name| ["", "vars/"].map(|folder| path(file, &format!("{folder}{name}"))));
+        self.add(&places.collect::<Vec<_>>(), beside)
+    }
+
+    fn add(&mut self, paths: &[String], beside: Beside<'_>) -> bool {
+        let before = self.found.len();
+        paths.iter().for_each(|path| self.look_at(path, beside));
+        self.found.len() > before
     }
 
     fn look_at(&mut self, path: &str, beside: Beside<'_>) {
         if !self.named.iter().chain(&self.found).any(|(known, _)| known == path) {
-            self.found.extend(documents(path, beside).iter().map(|it| (path.to_owned(), all_variables(it))));
+            match beside(path).map(|text| node::documents(&text)) {
+                Some(Ok(all)) => self.found.extend(all.iter().map(|it| (path.to_owned(), all_variables(it)))),
+                Some(Err((at, why))) => _ = self.unread.insert(path.to_owned(), (at.line, why)),
+                None => {}
+            }
         }
     }
 
     /// All variables as some templates see them; later ones go before earlier ones. Two roles may use one name, and each sees its own.
-    pub(super) fn variables_for(&self, templates: &[File<'_>]) -> Vec<(String, Variables)> {
-        let folders = |(file, _): &File<'_>| ["../defaults/", "../vars/"].map(|folder| path(file, folder));
+    pub(super) fn variables_for(&self, templates: &[&str]) -> Vec<(String, Variables)> {
+        let folders = |file: &&str| ["../defaults/", "../vars/"].map(|folder| path(file, folder));
         let own: Vec<String> = templates.iter().flat_map(folders).collect();
         let mut files = [self.found.clone(), self.named.clone()];
         for files in &mut files {
@@ -92,7 +153,7 @@ impl Loaded {
 }
 
 /// The path of `name` as seen from a file.
-fn path(of: &str, name: &str) -> String {
+pub(super) fn path(of: &str, name: &str) -> String {
     project::normal(&project::beside_of(of, name))
 }
 

@@ -70,13 +70,7 @@ impl BrokerFile {
         let mut config = defaults(&source, version, findings);
         let in_kraft = kraft::is_kraft(&source);
         for property in source.options().filter(|property| !(in_kraft && kraft::reads(&property.key))) {
-            apply(
-                Place { file: &source.file, line: property.line },
-                &property.key,
-                &property.value,
-                &mut config,
-                findings,
-            );
+            apply(source.place(&property.key), &property.key, &property.value, &mut config, findings);
         }
         if let Err((option, message)) = config.validate() {
             let given = if source.option(option).is_some() { option } else { "replica.fetch.wait.max.ms" };

@@ -12,7 +12,7 @@ use super::project::{Part, Project};
 use super::several::File;
 use super::source::Source;
 use super::variables::{self, Variables, fill};
-use super::{Beside, Findings, Kind, Place, kind};
+use super::{Beside, Findings, Kind, Place, kind_as_written};
 use crate::yaml::node::{Key, Node, Value};
 
 /// Whether a YAML file is a compose file.
@@ -248,7 +248,7 @@ impl<'a> Reader<'a, '_> {
         let words = container.command.split([' ', '\n', '"', '\'']);
         for path in words.filter(|word| word.ends_with(".properties")) {
             let Some((name, text)) = self.inside(layers, path) else { continue };
-            if !matches!(kind(&name, &text), Some(Kind::Broker | Kind::Ensemble)) {
+            if !matches!(kind_as_written(&name, &text), Some(Kind::Broker | Kind::Ensemble)) {
                 continue;
             }
             if let Some(mounted) = Mounted::read(container.line, &name, &text, self.findings) {
@@ -294,8 +294,9 @@ impl<'a> Reader<'a, '_> {
         let named = container.command.split([' ', '\n', '"', '\'']).filter(|word| word.ends_with(".properties"));
         let paths = named.chain(CONFIGURATIONS.iter().copied());
         let found = paths.filter_map(|path| built.inside(path, self.beside));
-        let (name, text) =
-            found.into_iter().find(|(name, text)| matches!(kind(name, text), Some(Kind::Broker | Kind::Ensemble)))?;
+        let (name, text) = found
+            .into_iter()
+            .find(|(name, text)| matches!(kind_as_written(name, text), Some(Kind::Broker | Kind::Ensemble)))?;
         let mounted = Mounted::read(container.line, &name, &text, self.findings)?;
         Some(Mounted { merges: container.image.is_own(), ..mounted })
     }
@@ -318,7 +319,7 @@ impl<'a> Reader<'a, '_> {
         if let Some(path) = behind("connect-mirror-maker") {
             let (name, text) = self.inside(layers, path)?;
             let source = Source::read(&name, &text, &mut Findings::default());
-            return (kind(&name, &text) == Some(Kind::MirrorMaker)).then_some(Copier::Found(source));
+            return (kind_as_written(&name, &text) == Some(Kind::MirrorMaker)).then_some(Copier::Found(source));
         }
         let of_file = |option: &str| {
             let (name, text) = self.inside(layers, behind(option)?)?;

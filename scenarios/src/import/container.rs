@@ -11,7 +11,7 @@ use super::properties::Property;
 use super::release::Named;
 use super::several::File;
 use super::source::{Source, is_open, with_variables};
-use super::{Findings, Kind, Place, kind, programs, project, variables, written};
+use super::{Findings, Kind, Place, kind, kind_as_written, programs, project, variables, written};
 
 /// The most containers of one description.
 const MAX_REPLICAS: usize = 1_000;
@@ -81,7 +81,7 @@ pub(super) struct Mounted {
 impl Mounted {
     /// The file, if it configures a broker or a ZooKeeper server.
     pub(super) fn read(line: usize, name: &str, text: &str, findings: &mut Findings) -> Option<Self> {
-        let kind = kind(name, text).filter(|kind| *kind != Kind::Description)?;
+        let kind = kind_as_written(name, text).filter(|kind| *kind != Kind::Description)?;
         Some(Self { line, kind, source: Source::read(name, text, findings), merges: false })
     }
 

@@ -54,6 +54,12 @@ pub(super) fn is_ini(text: &str) -> bool {
         || lines().any(|line| is_host(line) && line.split_whitespace().skip(1).any(is_variable))
 }
 
+/// The same of a file that is called like YAML. Ansible tries one form after the other.
+pub(super) fn is_ini_in_disguise(text: &str) -> bool {
+    let first = text.lines().map(str::trim).find(|line| !line.is_empty() && !line.starts_with(['#', ';']));
+    first.and_then(section).is_some() && is_ini(text)
+}
+
 fn section(line: &str) -> Option<&str> {
     let name = line.split('#').next()?.trim().strip_prefix('[')?.strip_suffix(']')?;
     let is_name = !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || matches!(c, '_' | '-' | ':' | '.'));
@@ -249,10 +255,12 @@ fn literal(text: &str) -> Value {
 
 /// Variables as YAML has them.
 pub(super) fn variables(node: &Node) -> Variables {
-    node.entries().iter().map(|(key, node)| (key.name.clone(), value(node))).collect()
+    // Plays of old have them as a list of maps.
+    let entries = node.entries().iter().chain(node.items().iter().flat_map(Node::entries));
+    entries.map(|(key, node)| (key.name.clone(), value(node))).collect()
 }
 
-fn value(node: &Node) -> Value {
+pub(super) fn value(node: &Node) -> Value {
     match &node.value {
         Held::Scalar(text) => plain(text),
         Held::List(nodes) => nodes.iter().map(value).collect(),
@@ -260,7 +268,8 @@ fn value(node: &Node) -> Value {
     }
 }
 
-fn plain(text: &str) -> Value {
+/// A single value, as a number or a truth if it is one.
+pub(super) fn plain(text: &str) -> Value {
     match text {
         "true" | "True" | "yes" => Value::from(true),
         "false" | "False" | "no" => Value::from(false),

@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex};
 use minijinja::value::{Enumerator, Object, ObjectRepr, Rest, ValueKind};
 use minijinja::{Environment, Error, ErrorKind, State, UndefinedBehavior, Value};
 
+use super::setup::{Dialect, Pattern, modules};
 use super::several::File;
 use super::{Beside, project};
 
@@ -68,6 +69,9 @@ pub(super) fn environment() -> Environment<'static> {
     });
     environment.add_filter("format", formatted);
     environment.add_filter("regex_replace", regex_replace);
+    environment.add_filter("regex_search", |text: &Value, written: &str| -> Result<String, Error> {
+        Ok(pattern(text, written)?.expand(&text.to_string(), "\\0").unwrap_or_default())
+    });
     environment.add_function("growing", || Value::from_object(Growing::default()));
     environment.set_unknown_method_callback(|state, value, method, args| {
         let text = |index: usize| args.get(index).map(ToString::to_string).unwrap_or_default();
@@ -117,20 +121,16 @@ fn formatted(text: &str, args: Rest<Value>) -> Result<String, Error> {
     })
 }
 
-/// What is mostly done with it: something is put before or after a whole text.
-fn regex_replace(text: &Value, pattern: &str, with: &str) -> Result<String, Error> {
-    let text = text.to_string();
-    match pattern {
-        "$" => Ok(format!("{text}{with}")),
-        "^" => Ok(format!("{with}{text}")),
-        "^(.*)$" | "(.*)" | "^(.+)$" | "(.+)" | "^(.*)" | "(.*)$" => {
-            Ok(with.replace("\\\\1", "\\1").replace("\\g<1>", "\\1").replace("\\1", &text))
-        }
-        _ if pattern.contains(['\\', '[', '(', '.', '*', '+', '?', '|', '^', '$']) => {
-            Err(Error::new(ErrorKind::InvalidOperation, "a pattern that is not known here"))
-        }
-        _ => Ok(text.replace(pattern, with)),
-    }
+fn regex_replace(text: &Value, written: &str, with: Option<&str>) -> Result<String, Error> {
+    let with = modules::groups(&with.unwrap_or_default().replace("\\\\", "\\"));
+    let plain = text.to_string();
+    Ok(pattern(text, written)?.replace(&plain, &with, true).unwrap_or(plain))
+}
+
+/// The pattern that a filter is given, if both it and the text are known.
+fn pattern(text: &Value, written: &str) -> Result<Pattern, Error> {
+    let pattern = Pattern::new(&written.replace("\\\\", "\\"), Dialect::Extended).filter(|_| !text.is_undefined());
+    pattern.ok_or_else(|| Error::new(ErrorKind::InvalidOperation, "a pattern or a text that is not known here"))
 }
 
 /// A list that grows: `{% set all = [] %}`, and later `all.append(one)`.

@@ -69,7 +69,8 @@ fn beside_zookeeper(
     let some_named = known.iter().any(Option::is_some);
     let mut free = free.into_iter().map(str::to_owned);
     let machines = known.into_iter().filter_map(|machine| machine.or_else(|| free.next())).collect();
-    (some_named || brokers.iter().all(is_beside_zookeeper)).then_some(machines)
+    let is_beside = |broker: &BrokerFile| broker.source.is_beside_server || is_beside_zookeeper(broker);
+    (some_named || brokers.iter().all(is_beside)).then_some(machines)
 }
 
 /// Brokers that say no more than `localhost` share a machine if their ports let them, and in any case if that is where all of them

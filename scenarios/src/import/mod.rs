@@ -32,6 +32,8 @@ mod machines;
 mod mirror_maker;
 mod node_pools;
 mod place;
+mod played;
+mod plays;
 mod programs;
 mod project;
 mod properties;
@@ -40,9 +42,11 @@ mod remarks;
 mod scenario;
 mod scripts;
 mod separate;
+mod setup;
 mod several;
 mod source;
 mod strimzi;
+mod tasks;
 mod variables;
 mod variants;
 mod voters;
@@ -57,6 +61,7 @@ use models::id::{BrokerId, HostId};
 use models::options::OptionError;
 
 use crate::cluster::{Broker, Cluster, FIXED, Kafka, ZooKeeper, ZooKeeperServer};
+use crate::experiments::containers_started;
 use crate::experiments::document::as_meant;
 use crate::nearest::nearest;
 use crate::topology::Topology;
@@ -201,7 +206,11 @@ pub fn is_yaml(file: &str) -> bool {
 pub fn is_setup(file: &str, script: &str) -> bool {
     match kind(file, script) {
         Some(Kind::Description) => scripts::only_starts(script),
-        Some(Kind::Broker | Kind::Ensemble) => matches!(written::as_file(script), Cow::Owned(_)),
+        Some(Kind::Broker | Kind::Ensemble) if kind_of_options(file, script).is_some() => {
+            matches!(written::as_file(script), Cow::Owned(_)) || setup::kind(file, script).is_some()
+        }
+        // A drill may change an option before it restarts a broker.
+        Some(Kind::Broker | Kind::Ensemble) => setup::names_a_node(script) || containers_started(script).1 == 0,
         _ => false,
     }
 }
@@ -213,7 +222,16 @@ pub fn is_values_of_known_chart(text: &str) -> bool {
 
 /// What a file configures, by its options and, for YAML, by its name; `None` for other files.
 pub fn kind(file: &str, text: &str) -> Option<Kind> {
-    if is_yaml(file) {
+    match kind_as_written(file, text) {
+        // The unit of a service that a script writes looks like an inventory.
+        other @ (None | Some(Kind::Client | Kind::Deployment)) => setup::kind(file, text).or(other),
+        known => known,
+    }
+}
+
+/// The same without following what a script does.
+fn kind_as_written(file: &str, text: &str) -> Option<Kind> {
+    if is_yaml(file) && !inventory::is_ini_in_disguise(text) {
         let is_of_ansible = describe::is_unknown(&as_meant(text), ansible_files::is_its);
         return Some(if is_of_ansible { Kind::Deployment } else { Kind::Description });
     }
@@ -223,6 +241,11 @@ pub fn kind(file: &str, text: &str) -> Option<Kind> {
     if inventory::is_ini(text) || ansible_files::is_variables(file) {
         return Some(Kind::Deployment);
     }
+    kind_of_options(file, text)
+}
+
+/// What a property file configures, or a script that spells one out.
+fn kind_of_options(file: &str, text: &str) -> Option<Kind> {
     let (properties, _) = properties::read(file, &written::as_file(text));
     let has = |keys: &[&str]| properties.iter().any(|property| keys.iter().any(|key| property.key.starts_with(key)));
     // `zookeeper-client.properties`, with which Kafka's tools reach ZooKeeper.
@@ -490,6 +513,12 @@ impl Findings {
         if errors.is_empty() { Ok(imported) } else { Err(errors) }
     }
 
+    /// Takes over what was found in reading files.
+    fn take_over(&mut self, other: Self) {
+        self.errors.extend(other.errors);
+        self.assumptions.extend(other.assumptions);
+    }
+
     /// Takes over what was found about something that is not needed: with an error it is left out.
     fn left_out(&mut self, other: Self) {
         self.not_modelled.extend(other.not_modelled);
@@ -580,6 +609,8 @@ mod kraft_tests;
 mod listener_tests;
 #[cfg(test)]
 mod mirror_tests;
+#[cfg(test)]
+mod setup_tests;
 #[cfg(test)]
 mod several_tests;
 #[cfg(test)]

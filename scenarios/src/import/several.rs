@@ -9,12 +9,13 @@ use super::mirror_maker::{self, Flows};
 use super::separate::{self, Group};
 use super::source::Source;
 use super::{
-    Answers, Beside, Findings, ImportError, ImportedCluster, Place, ansible, folders, import, is_values_of_known_chart,
-    is_yaml, project, scripts, written,
+    Answers, Assumption, Beside, Findings, ImportError, ImportedCluster, Place, ansible, ansible_files, folders,
+    import, is_values_of_known_chart, is_yaml, jinja, project, scripts, setup, written,
 };
 use crate::experiments::document::as_meant;
 use crate::netem::Netem;
 use crate::scenario::Scenario;
+use crate::yaml::node;
 
 /// Path and text of a file.
 pub type File<'a> = (&'a str, &'a str);
@@ -50,6 +51,28 @@ pub struct Imported {
 /// # Errors
 /// Everything that is wrong with the files, and with those that they name.
 pub fn clusters(files: &Files<'_>, beside: Beside<'_>, answers: &Answers) -> Result<Imported, Vec<ImportError>> {
+    let errors = match read(files, beside, answers, true) {
+        Ok(imported) => return Ok(imported),
+        Err(errors) => errors,
+    };
+    // What scripts and tasks come to rests on guesses. Where that is no cluster, the options that they spell out may still be one.
+    let has_steps = !files.deployments.is_empty()
+        || files.brokers.iter().chain(files.ensembles).any(|file| setup::is_script(file) || jinja::is_template(file.1));
+    let Some(mut imported) = has_steps.then(|| read(files, beside, answers, false).ok()).flatten() else {
+        return Err(errors);
+    };
+    if let (Some((_, cluster)), Some(ImportError { file, line, message })) =
+        (imported.clusters.first_mut(), errors.into_iter().next())
+    {
+        let text =
+            format!("what scripts and tasks change is left out, since with it the files make no cluster: {message}");
+        cluster.assumptions.insert(0, Assumption { file, line, text });
+    }
+    Ok(imported)
+}
+
+/// The same; `follows` is whether scripts and tasks are followed step by step.
+fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool) -> Result<Imported, Vec<ImportError>> {
     // What was copied from a page of Markdown has its fence.
     let descriptions: Vec<(&str, Cow<'_, str>)> =
         files.descriptions.iter().map(|(file, text)| (*file, as_description(file, text))).collect();
@@ -60,11 +83,20 @@ pub fn clusters(files: &Files<'_>, beside: Beside<'_>, answers: &Answers) -> Res
     let are_several = !copiers.is_empty();
     let first = files.descriptions.first().map_or("", |(file, _)| file);
     let of_first = |name: &str| beside(&project::beside_of(first, name));
-    let deployed = ansible::read(files, beside, &mut findings);
+    let deployed = ansible::read(files, beside, follows, &mut findings);
+    let has_scripts = follows && files.descriptions.is_empty();
+    let deployed = deployed.or_else(|| has_scripts.then(|| setup::read(files, beside, &mut findings)).flatten());
     let is_lonely = deployed.is_none() && files.brokers.is_empty() && files.descriptions.is_empty() && !are_several;
     if let Some((file, _)) = files.deployments.first().filter(|_| is_lonely) {
-        findings.error(Place { file, line: 1 }, describe::EXPECTED);
+        let is_playbook = files.deployments.iter().any(|(_, text)| ansible_files::is_playbook(text));
+        let what = "no task that is here writes a `server.properties`: name the inventory and the templates too";
+        findings.error(Place { file, line: 1 }, if is_playbook { what } else { describe::EXPECTED });
         return Err(findings.errors);
+    }
+    for (file, text) in files.descriptions.iter().filter(|_| deployed.is_some()) {
+        let other = || (1, "the cluster is that of the inventory or the templates".to_owned());
+        let (line, why) = node::documents(text).err().map_or_else(other, |(at, why)| (at.line, why));
+        findings.assume(Place { file, line }, format!("this file is left out: {why}"));
     }
     let Read { groups, copiers: found, lines } = if let Some((brokers, ensemble)) = deployed {
         Read { groups: separate::clusters(brokers, ensemble, are_several), ..Read::default() }

@@ -1,5 +1,7 @@
 //! One process's configuration, wherever it was written.
 
+use std::collections::BTreeMap;
+
 use models::zk::release::ZooKeeperRelease;
 
 use super::listeners::Known;
@@ -17,11 +19,15 @@ pub(super) struct Source {
     pub(super) machine: Option<String>,
     /// Whether whoever starts such processes says how many there are, so that this one stands for no other.
     pub(super) is_counted: bool,
+    /// Whether what sets up a broker sets up a ZooKeeper server on the same machine.
+    pub(super) is_beside_server: bool,
     /// The release of Kafka that runs with it, as far as it is known.
     pub(super) release: Option<Named>,
     /// The same of ZooKeeper.
     pub(super) zookeeper: Option<ZooKeeperRelease>,
     pub(super) properties: Vec<Property>,
+    /// By option: the file that its line is of, where several files make the configuration.
+    pub(super) elsewhere: BTreeMap<String, String>,
     pub(super) known: Known,
     /// Whether it is made of a template for ZooKeeper that lists no servers, whatever fills it in.
     pub(super) is_standalone: bool,
@@ -62,9 +68,11 @@ impl Source {
             file: file.to_owned(),
             machine: None,
             is_counted: false,
+            is_beside_server: false,
             release: None,
             zookeeper: None,
             properties,
+            elsewhere: BTreeMap::new(),
             known: Known::Roughly,
             is_standalone: false,
             end,
@@ -93,7 +101,8 @@ impl Source {
 
     /// Where the option stands, or would.
     pub(super) fn place(&self, key: &str) -> Place<'_> {
-        Place { file: &self.file, line: self.option(key).map_or(self.end, |property| property.line) }
+        let file = self.elsewhere.get(key).unwrap_or(&self.file);
+        Place { file, line: self.option(key).map_or(self.end, |property| property.line) }
     }
 }
 

@@ -69,7 +69,7 @@ impl ZooCfg {
         };
         for (index, source) in sources.iter().enumerate() {
             for property in source.options() {
-                let place = Place { file: &source.file, line: property.line };
+                let place = source.place(&property.key);
                 if let Some(id) = property.key.strip_prefix("server.") {
                     zoo.server(id, property, place, findings);
                 } else if matches!(property.key.as_str(), "clientPort" | "secureClientPort") {

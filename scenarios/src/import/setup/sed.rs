@@ -1,0 +1,277 @@
+//! What `sed` makes of a text: `s`, `a`, `i`, `c` and `d`, on lines that a pattern or a number picks.
+
+use super::pattern::{Dialect, Pattern};
+use super::text::{Origin, Text};
+
+/// Most commands of one call.
+const MAX_COMMANDS: usize = 200;
+
+/// A call of `sed`.
+pub(super) struct Sed<'a> {
+    scripts: Vec<&'a str>,
+    dialect: Dialect,
+    /// Whether it has an option that changes what is printed, or commands in a file.
+    is_strange: bool,
+    pub(super) in_place: bool,
+    pub(super) files: Vec<&'a str>,
+}
+
+enum Address {
+    Number(usize),
+    Last,
+    Matching(Pattern),
+}
+
+enum Action {
+    Replace {
+        pattern: Pattern,
+        with: String,
+        all: bool,
+    },
+    After(String),
+    Before(String),
+    /// Another text in place of the line; none for `d`.
+    Change(String),
+}
+
+struct Command {
+    from: Option<Address>,
+    to: Option<Address>,
+    is_negated: bool,
+    action: Action,
+}
+
+impl<'a> Sed<'a> {
+    pub(super) fn new(arguments: &'a [String]) -> Self {
+        let mut sed = Self {
+            scripts: Vec::new(),
+            dialect: Dialect::Basic,
+            is_strange: false,
+            in_place: false,
+            files: Vec::new(),
+        };
+        let mut words = arguments.iter().map(String::as_str);
+        while let Some(word) = words.next() {
+            match word {
+                // The ending of a backup, as macOS wants it.
+                "" | "--" | "--follow-symlinks" => {}
+                ".bak" | ".orig" if sed.in_place => {}
+                "--expression" => sed.scripts.extend(words.next()),
+                "--regexp-extended" => sed.dialect = Dialect::Extended,
+                _ if word.starts_with("--in-place") => sed.in_place = true,
+                _ if word.starts_with("--expression=") => sed.scripts.extend(word.split_once('=').map(|(_, it)| it)),
+                _ if word.starts_with('-') => {
+                    // What follows `i` is the ending of a backup.
+                    let (flags, ending) = word[1..].split_once('i').unzip();
+                    let flags = flags.unwrap_or(&word[1..]);
+                    sed.in_place |= ending.is_some();
+                    sed.is_strange |= flags.contains(|c| !"Eresu".contains(c));
+                    if flags.contains(['E', 'r']) {
+                        sed.dialect = Dialect::Extended;
+                    }
+                    if flags.ends_with('e') {
+                        sed.scripts.extend(words.next());
+                    }
+                }
+                _ => sed.files.push(word),
+            }
+        }
+        if sed.scripts.is_empty() && !sed.files.is_empty() {
+            sed.scripts.push(sed.files.remove(0));
+        }
+        sed
+    }
+
+    /// Whether it is about a file of a server, by what it writes there.
+    pub(super) fn sets_option_of_server(&self) -> bool {
+        self.scripts.iter().any(|script| super::names_a_node(script))
+    }
+
+    /// The new text, and whether a command that sets an option found no line. `None` if the commands are not known here.
+    pub(super) fn apply(&self, text: &Text, origin: &Origin) -> Option<(Text, bool)> {
+        let script = Some(self.scripts.join("\n")).filter(|_| !self.is_strange)?;
+        let (mut rest, mut text, mut is_in_vain) = (script.as_str(), text.clone(), false);
+        for _ in 0..MAX_COMMANDS {
+            rest = rest.trim_start_matches([' ', '\t', '\n', ';']);
+            if rest.is_empty() {
+                return Some((text, is_in_vain));
+            }
+            let command = Command::read(&mut rest, self.dialect)?;
+            let (new, found) = command.apply(&text, origin)?;
+            is_in_vain |= !found && command.sets_option();
+            text = new;
+        }
+        None
+    }
+}
+
+impl Command {
+    fn read(rest: &mut &str, dialect: Dialect) -> Option<Self> {
+        let (from, pattern) = address(rest, dialect)?.unzip();
+        let to = if take(rest, ',') { Some(address(rest, dialect)??.0) } else { None };
+        let is_negated = take(rest, '!');
+        let letter = rest.chars().next()?;
+        *rest = &rest[letter.len_utf8()..];
+        let action = match letter {
+            'd' => Action::Change(String::new()),
+            'a' => Action::After(added(rest)),
+            'i' => Action::Before(added(rest)),
+            'c' => Action::Change(added(rest)),
+            's' => {
+                let mark = rest.chars().next()?;
+                *rest = &rest[mark.len_utf8()..];
+                let (own, with) = (up_to(rest, mark)?, up_to(rest, mark)?);
+                let (flags, after) = rest.split_at(rest.find([';', '\n']).unwrap_or(rest.len()));
+                *rest = after;
+                flags.trim().chars().all(|c| "g1Ii".contains(c)).then_some(())?;
+                // An empty pattern is that of the address.
+                let pattern = Pattern::new(&if own.is_empty() { pattern.flatten()? } else { own }, dialect)?;
+                Action::Replace { pattern, with: replacement(&with), all: flags.contains('g') }
+            }
+            _ => return None,
+        };
+        Some(Self { from, to, is_negated, action })
+    }
+
+    fn sets_option(&self) -> bool {
+        let (Action::Replace { with: text, .. } | Action::After(text) | Action::Before(text) | Action::Change(text)) =
+            &self.action;
+        text.contains('=')
+    }
+
+    /// The new text, and whether any line was meant.
+    fn apply(&self, text: &Text, origin: &Origin) -> Option<(Text, bool)> {
+        let is_counted = |address: &Option<Address>| matches!(address, Some(Address::Number(2..)));
+        if text.is_shipped && (is_counted(&self.from) || is_counted(&self.to)) {
+            return self.apply_anywhere(text, origin);
+        }
+        let (mut is_within, mut found) = (matches!(self.from, Some(Address::Number(0))), false);
+        let new = text.changed(origin, |index, line| {
+            let picks = |address: &Address| match address {
+                Address::Number(number) => *number == index + 1,
+                Address::Last => index + 1 == text.lines.len(),
+                Address::Matching(pattern) => pattern.is_in(line),
+            };
+            let is_meant = is_within || self.from.as_ref().is_none_or(picks);
+            is_within = is_meant && self.to.as_ref().is_some_and(|to| !(is_within && picks(to)));
+            let new = (is_meant != self.is_negated).then(|| self.action.on(line)).flatten();
+            found |= new.is_some();
+            new
+        });
+        Some((new, found))
+    }
+
+    /// Releases differ in the numbers of their lines. An option counts wherever it is added, and a pattern may fit one line only.
+    fn apply_anywhere(&self, text: &Text, origin: &Origin) -> Option<(Text, bool)> {
+        match &self.action {
+            Action::Replace { pattern, .. } => {
+                let fitting = text.lines.iter().filter(|line| pattern.is_in(&line.text)).count();
+                (fitting == 1).then(|| (text.changed(origin, |_, line| self.action.on(line)), true))
+            }
+            Action::After(added) | Action::Before(added) | Action::Change(added) => {
+                let mut new = text.clone();
+                new.append(Text::written(added, origin));
+                (!added.is_empty()).then_some((new, true))
+            }
+        }
+    }
+}
+
+impl Action {
+    fn on(&self, line: &str) -> Option<String> {
+        match self {
+            Self::Replace { pattern, with, all } => pattern.replace(line, with, *all),
+            Self::After(text) => Some(format!("{line}\n{text}")),
+            Self::Before(text) => Some(format!("{text}\n{line}")),
+            Self::Change(text) => Some(text.clone()),
+        }
+    }
+}
+
+fn take(rest: &mut &str, sign: char) -> bool {
+    *rest = rest.trim_start_matches(' ');
+    rest.strip_prefix(sign).map(|after| *rest = after.trim_start_matches(' ')).is_some()
+}
+
+/// The address that stands next, if any, with its pattern as written; `None` if it cannot be read.
+fn address(rest: &mut &str, dialect: Dialect) -> Option<Option<(Address, Option<String>)>> {
+    let (digits, after) = rest.split_at(rest.find(|c: char| !c.is_ascii_digit()).unwrap_or(rest.len()));
+    if !digits.is_empty() {
+        *rest = after;
+        return Some(Some((Address::Number(digits.parse().ok()?), None)));
+    }
+    if take(rest, '$') {
+        return Some(Some((Address::Last, None)));
+    }
+    let other = rest.strip_prefix('\\');
+    let Some(mark) = other.unwrap_or(rest).chars().next().filter(|c| *c == '/' || other.is_some()) else {
+        return Some(None);
+    };
+    *rest = &other.unwrap_or(rest)[mark.len_utf8()..];
+    let written = up_to(rest, mark)?;
+    Some(Some((Address::Matching(Pattern::new(&written, dialect)?), Some(written))))
+}
+
+/// The text before the next mark that no `\` takes its meaning from.
+fn up_to(rest: &mut &str, mark: char) -> Option<String> {
+    let (mut text, mut chars) = (String::new(), rest.chars());
+    loop {
+        match chars.next()? {
+            c if c == mark => break,
+            '\\' => match chars.next()? {
+                c if c == mark => text.push(c),
+                c => text.extend(['\\', c]),
+            },
+            c => text.push(c),
+        }
+    }
+    *rest = chars.as_str();
+    Some(text)
+}
+
+/// The text of `a`, `i` and `c`: up to the end of a line that does not go on.
+fn added(rest: &mut &str) -> String {
+    let start = rest.trim_start_matches(' ');
+    let start = start.strip_prefix("\\\n").or(start.strip_prefix('\\')).unwrap_or(start);
+    let (mut text, mut chars) = (String::new(), start.chars());
+    while let Some(c) = chars.next().filter(|c| *c != '\n') {
+        text.extend(if c == '\\' { chars.next().map(|c| if c == 'n' { '\n' } else { c }) } else { Some(c) });
+    }
+    *rest = chars.as_str();
+    text
+}
+
+/// A replacement in which `\0` stands for `&`.
+fn replacement(with: &str) -> String {
+    let (mut text, mut chars) = (String::new(), with.chars());
+    while let Some(c) = chars.next() {
+        match c {
+            '&' => text.push_str("\\0"),
+            '\\' => text.extend([c].into_iter().chain(chars.next())),
+            c => text.push(c),
+        }
+    }
+    text
+}
+
+#[test]
+fn commands_change_the_lines_that_they_pick() {
+    let origin = Origin::new("f", 1);
+    let text = Text::standing("a=1\n#b=2\nc=/x", &origin);
+    for (arguments, expected) in [
+        (&["s/^#//;s|/x|&/y|"][..], Some("a=1|b=2|c=/x/y")),
+        (&["-i.bak", "-e", "/^a/d", "-e", "$a d=4"], Some("#b=2|c=/x|d=4")),
+        (&["-ri", "/b=/ s/#?(.)=.*/\\1=5\\ne=6/"], Some("a=1|b=5|e=6|c=/x")),
+        (&["-i", "", "/a=/c\\\nz=9"], Some("z=9|#b=2|c=/x")),
+        (&["2i\\y=8"], Some("a=1|y=8|#b=2|c=/x")),
+        (&["2,$d"], Some("a=1")),
+        (&["/^#/!s/=/ = /"], Some("a = 1|#b=2|c = /x")),
+        (&["y/a/b/"], None),
+        (&["-n", "s/a/b/"], None),
+        (&["s/a/b"], None),
+    ] {
+        let arguments: Vec<String> = arguments.iter().map(|word| (*word).to_owned()).collect();
+        let new = Sed::new(&arguments).apply(&text, &origin).map(|(new, _)| new.plain().replace('\n', "|"));
+        assert_eq!(new.as_deref(), expected, "{arguments:?}");
+    }
+}
