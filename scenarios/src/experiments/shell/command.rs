@@ -242,7 +242,7 @@ impl Shell {
             (.., Some(sum)) => sum.to_owned(),
             _ => return,
         };
-        let value = self.variables.text(&[super::lex::Part::Arithmetic(sum)]);
+        let value = self.variables.text(&[crate::shell::lex::Part::Arithmetic(sum)]);
         self.variables.set(&name, value);
     }
 }

@@ -3,9 +3,9 @@
 use models::time::Span;
 
 use super::Shell;
-use super::parse::{Node, Simple};
 use crate::experiments::step::{Remark, Severity, Step, Verdict};
 use crate::experiments::units::is_number;
+use crate::shell::parse::{Node, Simple};
 
 impl Shell {
     /// Says so where a function answers the same whatever happens.

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::lex::{self, Part};
-use super::parse::{self, Node, Simple};
 use super::{draw, lookup};
+use crate::shell::lex::{self, Part};
+use crate::shell::parse::{self, Node, Simple};
 use models::time::Span;
 
 /// Longest value of a word.
@@ -249,11 +249,11 @@ impl Variables {
 
     /// A text with its variables filled in.
     fn filled(&self, text: &str) -> String {
-        match super::lex::tokens(text, 1) {
+        match crate::shell::lex::tokens(text, 1) {
             Ok(tokens) => {
-                let word = |token: &super::lex::Token| match &token.kind {
-                    super::lex::Kind::Word(parts) => Some(self.shallow(parts)),
-                    super::lex::Kind::Operator(_) => None,
+                let word = |token: &crate::shell::lex::Token| match &token.kind {
+                    crate::shell::lex::Kind::Word(parts) => Some(self.shallow(parts)),
+                    crate::shell::lex::Kind::Operator(_) => None,
                 };
                 tokens.iter().filter_map(word).collect::<Vec<_>>().join(" ")
             }
@@ -473,8 +473,8 @@ impl Sum<'_> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::lex::{Kind, tokens};
     use super::*;
+    use crate::shell::lex::{Kind, tokens};
 
     #[test]
     fn what_the_script_says_is_filled_in_and_the_rest_stays() {

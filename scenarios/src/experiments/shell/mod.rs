@@ -4,7 +4,6 @@
 //! would where all is well. [`command`] knows who does what; each command has its file.
 
 mod command;
-mod condition;
 mod container;
 mod disk;
 mod doubt;
@@ -14,14 +13,11 @@ mod filter;
 mod iptables;
 mod kubectl;
 mod leader;
-mod lex;
 mod lookup;
 mod machine;
 mod manifest;
 mod nft;
 mod options;
-mod parse;
-mod placeholder;
 mod process;
 mod run;
 mod scripts;
@@ -34,11 +30,12 @@ use std::sync::Arc;
 use models::time::Span;
 
 use self::expand::Variables;
-use self::parse::Node;
 use super::netem::severity_of;
 use super::step::{Experiment, HERE, Remark, Severity, Step, Verdict};
 use super::timeline::Timeline;
 use super::{Given, Problem};
+use crate::shell::parse::{self, Node};
+use crate::shell::{lex, placeholder};
 
 /// What is said where something is undone with no time in between.
 const MEANWHILE: &str = "no time goes by before it: a minute is assumed";

@@ -1,9 +1,9 @@
 //! What a script is given: its arguments, and lines that it reads.
 
 use super::command::behind;
-use super::lex::Part;
-use super::parse::{Node, Simple};
 use super::{Done, Shell};
+use crate::shell::lex::Part;
+use crate::shell::parse::{Node, Simple};
 
 impl Shell {
     /// Whether a loop looks for arguments that nobody has given: it then has nothing to do, and defaults stay.

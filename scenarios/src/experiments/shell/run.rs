@@ -2,12 +2,13 @@
 
 use models::time::Span;
 
-use super::condition::{counted, holds};
-use super::lex::Part;
+use super::Shell;
 use super::options::is_all_arguments;
-use super::parse::{Node, Simple};
-use super::{Shell, lex, parse};
 use crate::experiments::step::{NOT_REACHED, Step, Verdict};
+use crate::shell::condition::{counted, holds};
+use crate::shell::lex::Part;
+use crate::shell::parse::{Node, Simple};
+use crate::shell::{lex, parse};
 
 /// Most commands that are followed, loops included.
 const MAX_COMMANDS: usize = 50_000;

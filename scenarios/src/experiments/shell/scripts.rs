@@ -1,6 +1,7 @@
 //! Scripts that a script calls or reads in.
 
-use super::{Done, Refusal, Result, Shell, lex, parse};
+use super::{Done, Refusal, Result, Shell};
+use crate::shell::{lex, parse};
 
 /// Scripts that come with Kafka and ZooKeeper, or only wait: they do nothing to a cluster.
 const HARMLESS: &[&str] = &["kafka-", "zookeeper-", "connect-", "zk", "wait-for", "trogdor"];

@@ -1,34 +1,21 @@
 //! A script that sets up servers: the order in which its commands run. Where only the machine can decide, the way is taken on which
 //! something is done.
 
-#![expect(clippy::duplicate_mod, reason = "the grammar is that of experiments, which keep it to themselves")]
-
-#[path = "../../../experiments/shell/condition.rs"]
-mod condition;
 mod files;
-#[path = "../../../experiments/shell/lex.rs"]
-mod lex;
-#[path = "../../../experiments/shell/parse.rs"]
-mod parse;
-#[path = "../../../experiments/shell/placeholder.rs"]
-#[cfg_attr(not(test), expect(dead_code, reason = "only the lexer asks it here"))]
-mod placeholder;
 mod programs;
 mod words;
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use self::lex::Part;
-use self::parse::{Node, Simple};
 pub(in crate::import) use self::words::{fits, open};
 use super::{Machines, Origin, Text};
+use crate::shell::condition;
+use crate::shell::lex::{self, Part, READS};
+use crate::shell::parse::{self, Node, Simple};
 
 /// Deepest calls of functions, of scripts in scripts, and of commands in words.
 const MAX_DEPTH: usize = 12;
-/// The lexer tells neither `>>` from `>`, nor what `<` reads. These words do, each in place of the signs before it.
-const APPENDS: (&str, &str) = (">>", ">\u{1} ");
-const READS: (&str, &str) = (" < ", " \u{2} ");
 /// What a script that is told what to do is told, to set a cluster up.
 const VERBS: &[&str] = &["install", "setup", "deploy", "configure", "init", "create", "all", "up", "start"];
 
@@ -82,8 +69,7 @@ pub(in crate::import) fn follow(machines: &mut Machines<'_>, host: &str, script:
 
 impl Shell<'_, '_> {
     fn script(&mut self, text: &str, first: &Origin, out: &mut Text) -> Status {
-        let text = [APPENDS, READS].iter().fold(text.to_owned(), |text, (signs, word)| text.replace(signs, word));
-        match lex::tokens(&text, first.line).and_then(|tokens| parse::parse(&tokens)) {
+        match lex::tokens_with_files(text, first.line).and_then(|tokens| parse::parse(&tokens)) {
             Ok(nodes) => self.deeper(&nodes, first, out),
             Err((line, why)) => {
                 self.machines.remark(&first.at(line), format!("these commands are not followed: {why}"));
@@ -113,7 +99,7 @@ impl Shell<'_, '_> {
         while let Some(node) = nodes.next().filter(|_| self.leaves.is_none()) {
             let is_compound = !matches!(node, Node::Pipeline(_) | Node::Then { .. } | Node::Function { .. });
             // The parser makes a command of its own of what follows `done` or `}`.
-            let outside = nodes.next_if(|next| is_compound && first_word(next) == READS.1.trim()).map(|next| {
+            let outside = nodes.next_if(|next| is_compound && first_word(next) == READS).map(|next| {
                 let lines = self.lines_of(next);
                 std::mem::replace(&mut self.lines, lines)
             });

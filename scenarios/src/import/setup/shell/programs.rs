@@ -1,9 +1,10 @@
 //! One command: where its input and output go, and what the shell itself and small programs make of it.
 
-use super::lex::Part;
-use super::parse::Simple;
-use super::{APPENDS, Leave, READS, Shell, Status, condition, is_word, words};
+use super::{Leave, Shell, Status, is_word, words};
 use crate::import::setup::{Text, paths};
+use crate::shell::condition;
+use crate::shell::lex::{APPENDS, Part, READS};
+use crate::shell::parse::Simple;
 
 /// Programs that run the command behind them, each with those of its options that have a value.
 const BEFORE: &[(&str, &[&str])] = &[
@@ -29,6 +30,11 @@ pub(super) fn behind_options<'a>(mut words: &'a [String], with_value: &[&str]) -
     words
 }
 
+/// Whether a word is this sign of the shell, and no text in quotes.
+fn is_sign(word: &[Part], sign: &str) -> bool {
+    matches!(word, [Part::Text(text, false)] if text == sign)
+}
+
 impl Shell<'_, '_> {
     pub(super) fn simple(&mut self, command: &Simple, mut input: Option<Text>, out: &mut Text) -> Status {
         let (mut words, mut target): (Vec<String>, _) = (Vec::new(), None);
@@ -39,8 +45,8 @@ impl Shell<'_, '_> {
                 words.first().is_none_or(|it| ["export", "local", "readonly", "declare"].contains(&it.as_str()));
             if let ([Part::Arithmetic(sum)], true) = (&word[..], words.is_empty()) {
                 return self.count(sum);
-            } else if *word == [Part::Text(">".to_owned(), false)] && words.first().is_none_or(|first| first != "[[") {
-                let appends = rest.next_if(|word| is_word(word, APPENDS.1[1..].trim())).is_some();
+            } else if is_sign(word, ">") && words.first().is_none_or(|first| first != "[[") {
+                let appends = rest.next_if(|word| is_sign(word, APPENDS)).is_some();
                 let path = self.text(rest.next()?);
                 // Errors go elsewhere, mostly after what is printed.
                 let is_file = !path.starts_with("/dev/") && path.parse::<u8>().is_err();
@@ -50,7 +56,7 @@ impl Shell<'_, '_> {
                 input = Some(Text::standing(&self.filled(&text), &self.origin.at(command.line + 1)));
             } else if is_word(word, "<<<") {
                 input = Some(Text::written(&self.text(rest.next()?), &self.origin));
-            } else if is_word(word, READS.1.trim()) {
+            } else if is_sign(word, READS) {
                 let path = self.text(rest.next()?);
                 input = Some(self.read(&path));
             } else if is_test {

@@ -1,10 +1,10 @@
 //! Variables and what words come to. What nobody knows becomes a placeholder, `${NAME}`.
 
-use super::lex::{self, Kind, Part};
-use super::{APPENDS, READS, Shell};
+use super::Shell;
 use crate::import::jinja;
 use crate::import::setup::Text;
 use crate::import::setup::pattern::{Dialect, Pattern};
+use crate::shell::lex::{self, Kind, Part};
 
 /// Longest value, and most elements of a list.
 const MAX_LENGTH: usize = 20_000;
@@ -37,11 +37,6 @@ fn regular(pattern: &str) -> String {
 /// Whether a whole text fits a pattern of a shell.
 pub(in crate::import) fn fits(pattern: &str, text: &str) -> bool {
     Pattern::new(&format!("^{}$", regular(pattern)), Dialect::Extended).is_some_and(|pattern| pattern.is_in(text))
-}
-
-/// A text with the signs that it had before it went to the lexer.
-fn restored(text: &str) -> String {
-    [APPENDS, READS].iter().fold(text.to_owned(), |text, (signs, word)| text.replace(word, signs))
 }
 
 impl Shell<'_, '_> {
@@ -105,7 +100,7 @@ impl Shell<'_, '_> {
 
     fn part(&mut self, part: &Part) -> String {
         match part {
-            Part::Text(text, _) => restored(text),
+            Part::Text(text, _) => text.clone(),
             Part::Variable { name, rest, .. } => {
                 self.value(name, rest).unwrap_or_else(|| open(&format!("{name}{rest}")))
             }
@@ -146,7 +141,7 @@ impl Shell<'_, '_> {
             let quoted = if line.contains("$(") { line.to_owned() } else { line.replace('"', "\\\"") };
             match lex::tokens(&format!("\"{quoted}\""), 1).as_deref() {
                 Ok([lex::Token { kind: Kind::Word(parts), .. }]) => shell.text(parts),
-                _ => restored(line),
+                _ => line.to_owned(),
             }
         };
         text.split('\n').map(|text| line(self, text)).collect::<Vec<_>>().join("\n")

@@ -1,7 +1,7 @@
 //! Conditions, as far as the script says what they compare.
 
 /// Whether a test holds; `None` where nobody knows before the script runs.
-pub(super) fn holds(words: &[String]) -> Option<bool> {
+pub(crate) fn holds(words: &[String]) -> Option<bool> {
     let words: Vec<&str> =
         words.iter().map(String::as_str).filter(|word| !matches!(*word, "[" | "]" | "[[" | "]]")).collect();
     if let Some(at) = words.iter().position(|word| matches!(*word, "-o" | "||")) {
@@ -39,7 +39,7 @@ pub(super) fn holds(words: &[String]) -> Option<bool> {
 }
 
 /// The values that a variable takes in `for ((i = 0; i < 5; i++))`.
-pub(super) fn counted(head: &str, value: impl Fn(&str) -> Option<i64>) -> Option<(String, Vec<i64>)> {
+pub(crate) fn counted(head: &str, value: impl Fn(&str) -> Option<i64>) -> Option<(String, Vec<i64>)> {
     let mut parts = head.split(';');
     let (name, first) = parts.next()?.split_once('=')?;
     let (name, condition) = (name.trim(), parts.next()?.trim().strip_prefix(name.trim())?.trim());

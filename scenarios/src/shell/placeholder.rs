@@ -4,7 +4,7 @@
 const MAX_LENGTH: usize = 60;
 
 /// The length of one at the beginning of a text.
-pub(super) fn length(text: &[char]) -> Option<usize> {
+pub(crate) fn length(text: &[char]) -> Option<usize> {
     let end = text.iter().take(MAX_LENGTH).position(|c| *c == '>')?;
     let is_plain = |c: &char| c.is_ascii_alphanumeric() || "_-. ".contains(*c);
     // `cat <in>out` has two files.
@@ -15,7 +15,7 @@ pub(super) fn length(text: &[char]) -> Option<usize> {
 }
 
 /// The first one in a word.
-pub(super) fn find(word: &str) -> Option<String> {
+pub(crate) fn find(word: &str) -> Option<String> {
     let start = word.find('<')?;
     let text: Vec<char> = word[start..].chars().take(MAX_LENGTH + 1).collect();
     length(&text).map(|length| text[..length].iter().collect())

@@ -7,7 +7,7 @@ const MAX_DEPTH: usize = 60;
 
 /// A command, or several under one head.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Node {
+pub(crate) enum Node {
     /// Commands joined by `|`.
     Pipeline(Vec<Simple>),
     /// The second one where the first one succeeded (`&&`) or, if `or`, failed.
@@ -51,13 +51,13 @@ pub(super) enum Node {
 
 /// One command.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Simple {
+pub(crate) struct Simple {
     pub line: usize,
     pub words: Vec<Vec<Part>>,
 }
 
 /// Puts tokens together.
-pub(super) fn parse(tokens: &[Token]) -> Result<Vec<Node>, (usize, String)> {
+pub(crate) fn parse(tokens: &[Token]) -> Result<Vec<Node>, (usize, String)> {
     let mut parser = Parser { tokens, at: 0, depth: 0 };
     let mut nodes = Vec::new();
     while parser.at < tokens.len() {

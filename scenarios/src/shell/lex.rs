@@ -10,13 +10,13 @@ const MAX_TOKENS: usize = 500_000;
 
 /// A word or an operator.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Token {
+pub(crate) struct Token {
     pub line: usize,
     pub kind: Kind,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(crate) enum Kind {
     Word(Vec<Part>),
     /// `;`, `;;`, `&`, `&&`, `|`, `||`, `(`, `)`; a line's end is `;`.
     Operator(&'static str),
@@ -24,7 +24,7 @@ pub(super) enum Kind {
 
 /// A part of a word.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Part {
+pub(crate) enum Part {
     /// Text, and whether blanks and stars in it are meant as such.
     Text(String, bool),
     /// `$NAME`, `${NAME:-default}` with all that stands behind the name; and whether it stands in quotes.
@@ -36,12 +36,26 @@ pub(super) enum Part {
 }
 
 /// What stops the reading: the line, and why.
-pub(super) type LexError = (usize, String);
+pub(crate) type LexError = (usize, String);
 
-/// Reads a script that begins at `line`.
-pub(super) fn tokens(text: &str, line: usize) -> Result<Vec<Token>, LexError> {
+/// The word between `>` and its file that says that the file is appended to.
+pub(crate) const APPENDS: &str = ">>";
+/// The word before a file that a command reads.
+pub(crate) const READS: &str = "<";
+
+/// Reads a script that begins at `line`. Of a file that is written only its name is kept, behind `>`; one that is read is left out.
+pub(crate) fn tokens(text: &str, line: usize) -> Result<Vec<Token>, LexError> {
+    read(text, line, false)
+}
+
+/// The same for whoever follows what files hold: [`APPENDS`] and [`READS`] are among the words.
+pub(crate) fn tokens_with_files(text: &str, line: usize) -> Result<Vec<Token>, LexError> {
+    read(text, line, true)
+}
+
+fn read(text: &str, line: usize, tells_files: bool) -> Result<Vec<Token>, LexError> {
     let chars = text.chars().filter(|c| *c != '\r').collect();
-    let mut lexer = Lexer { chars, at: 0, line, tokens: Vec::new(), heredocs: Vec::new() };
+    let mut lexer = Lexer { chars, at: 0, line, tokens: Vec::new(), heredocs: Vec::new(), tells_files };
     lexer.run()?;
     Ok(lexer.tokens)
 }
@@ -53,6 +67,7 @@ struct Lexer {
     tokens: Vec<Token>,
     /// Words that end a text which begins with the next line, and the token that holds it.
     heredocs: Vec<(String, usize)>,
+    tells_files: bool,
 }
 
 impl Lexer {
@@ -164,7 +179,12 @@ impl Lexer {
         let count = self.tokens.len();
         self.word()?;
         let target = self.tokens.split_off(count);
+        let sign = |text: &str| Token { line, kind: Kind::Word(vec![Part::Text(text.to_owned(), false)]) };
         match (first, signs) {
+            (Some('<'), 1) if self.tells_files && !target.is_empty() => {
+                self.tokens.push(sign(READS));
+                self.tokens.extend(target);
+            }
             (Some('<'), 2) => {
                 let end = target.first().and_then(plain).unwrap_or_default();
                 self.heredocs.push((end, self.tokens.len() + 1));
@@ -178,8 +198,8 @@ impl Lexer {
                 }
             }
             (Some('>'), _) => {
-                let arrow = Part::Text(">".to_owned(), false);
-                self.tokens.push(Token { line, kind: Kind::Word(vec![arrow]) });
+                self.tokens.push(sign(">"));
+                self.tokens.extend((self.tells_files && signs == 2).then(|| sign(APPENDS)));
                 self.tokens.extend(target);
             }
             _ => {}
@@ -385,7 +405,7 @@ impl Lexer {
 }
 
 /// A word without anything to fill in.
-pub(super) fn plain(token: &Token) -> Option<String> {
+pub(crate) fn plain(token: &Token) -> Option<String> {
     let Kind::Word(parts) = &token.kind else { return None };
     fn text(part: &Part) -> Option<&str> {
         if let Part::Text(text, _) = part { Some(text) } else { None }
@@ -413,4 +433,15 @@ fn words_are_those_of_a_shell() {
     );
     assert_eq!(tokens("a\nb 'c\nd", 1).unwrap_err().0, 2);
     assert_eq!(tokens("a\nb", 5).unwrap()[2].line, 6);
+}
+
+#[test]
+fn files_that_are_read_or_appended_to_are_told_to_whoever_asks() {
+    let words = |tokens: Vec<Token>| tokens.iter().filter_map(plain).collect::<Vec<_>>();
+    let script = "envsubst <in >>out; echo '>>' >new";
+    assert_eq!(words(tokens(script, 1).unwrap()), ["envsubst", ">", "out", "echo", ">>", ">", "new"]);
+    assert_eq!(
+        words(tokens_with_files(script, 1).unwrap()),
+        ["envsubst", READS, "in", ">", APPENDS, "out", "echo", ">>", ">", "new"]
+    );
 }
