@@ -19,7 +19,8 @@ use super::{Failure, chart, input};
 #[command(next_help_heading = "Your own cluster")]
 pub struct ClusterArgs {
     /// Your own files, each known by what it says: `server.properties`, `zoo.cfg`, docker-compose files, resources of Strimzi, values of
-    /// Helm charts, an inventory of Ansible with templates, or stateful sets of Kubernetes. Paths or patterns.
+    /// Helm charts, an inventory of Ansible with templates or a playbook, stateful sets of Kubernetes, or scripts that set servers up.
+    /// Paths or patterns.
     #[arg(long, value_name = "FILE", num_args = 1..)]
     pub cluster: Vec<String>,
     /// The brokers' own `server.properties`, one for each broker or one for all: paths or patterns.
