@@ -143,9 +143,22 @@ test("a campaign is walked through by keyboard, down to what broke", async () =>
   assert.match(await here.textContent(), /^seed 0: /);
   assert.ok(failed.length > 0, "this defect breaks something");
   for (let seed = 0; seed < failed[0][0]; seed += 1) await page.keyboard.press("ArrowRight");
-  assert.match(await here.textContent(), new RegExp(`^seed ${failed[0][0]}: (?!all laws held)`));
+  assert.match(await here.textContent(), new RegExp(`^seed ${failed[0][0]}: (?!no violation)`));
   await page.keyboard.press("Enter");
   assert.equal(await page.evaluate(() => document.activeElement.id), `failure-${failed[0][1]}`);
+  await page.close();
+});
+
+test("a sheet shows its status as a badge, amber cells, and code spans without backticks", async () => {
+  const cells = ["good", "slight", "bad"].map((tone) => ({ text: "set `acks=all`, one ` stays", tone, runs: [] }));
+  const grid = { kind: "grid", title: "Table", corner: "variant", head: ["a", "b", "c"], rows: [{ name: "row", about: "`<b>`", cells }] };
+  rewrite("outcomes.html", "tones.html", (sheet) => ({ ...sheet, verdict: "DEGRADED  3 records lost\nCause: `acks=1`", clean: true, parts: [grid] }));
+  const { page, errors } = await open("tones.html");
+  assert.deepEqual([errors, await page.locator("#verdict.degraded .badge").textContent()], [[], "DEGRADED"]);
+  assert.deepEqual(await page.locator("#verdict code, .grid th code").allTextContents(), ["acks=1", "<b>"]);
+  assert.equal(await page.locator("td.slight").textContent(), "set acks=all, one ` stays");
+  const colours = await page.locator(".grid td").evaluateAll((all) => all.map((cell) => getComputedStyle(cell).backgroundColor));
+  assert.equal(new Set(colours).size, 3);
   await page.close();
 });
 

@@ -1,13 +1,15 @@
 "use strict";
-/** What all pages share. */
+/** Helpers shared by all pages. */
 const faultline = (() => {
   const by = (id) => document.getElementById(id);
-  /** An element; what users have written comes in as text only. */
+  /** Creates an element. Strings become text nodes, never markup. */
   const make = (tag, properties, ...children) => {
     const element = Object.assign(document.createElement(tag), properties);
     element.append(...children);
     return element;
   };
+  /** Splits text into strings and `code` elements at pairs of backticks. An unpaired backtick stays as it is. */
+  const rich = (text) => text.split(/`([^`\n]+)`/).map((part, index) => (index % 2 === 1 ? make("code", { textContent: part }) : part));
   const colours = new Map();
   matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => colours.clear());
   const colour = (name) => {
@@ -29,17 +31,26 @@ const faultline = (() => {
       buttons.forEach((button) => { button.tabIndex = button === target ? 0 : -1; });
     });
   };
-  /** What to type, each with a button that copies it. */
+  /** Renders commands as `dt` and `dd` elements, each with a copy button. */
   const commands = (list) => list.flatMap(({ what, text }) => {
     const copy = make("button", { type: "button", textContent: "Copy", ariaLabel: `Copy: ${what}` });
     copy.onclick = () => navigator.clipboard?.writeText(text).then(() => { copy.textContent = "Copied"; }, () => {});
     return [make("dt", { textContent: what }), make("dd", {}, make("code", { textContent: text }), copy)];
   });
-  const head = (page) => {
-    by("title").textContent = page.title;
-    document.title = `${page.title} \u2013 Faultline`;
-    by("verdict").textContent = page.verdict;
-    by("verdict").classList.toggle("broken", !page.clean);
+  /** Fills the page header. `tone` is `pass`, `degraded` or `fail`; `badge` may be empty; `details` are elements. */
+  const header = (title, { tone, badge, headline, details }) => {
+    by("title").replaceChildren(...rich(title));
+    document.title = `${title.replaceAll("`", "")} \u2013 Faultline`;
+    by("verdict").className = tone;
+    const badges = badge ? [make("strong", { className: "badge", textContent: badge }), " "] : [];
+    by("verdict").replaceChildren(make("p", { className: "headline" }, ...badges, make("span", {}, ...rich(headline))), ...details);
   };
-  return { data: JSON.parse(by("data").textContent), by, make, colour, oneStop, commands, head };
+  /** Fills the page header from a verdict in plain text. */
+  const head = ({ title, verdict, clean }) => {
+    const [first, ...rest] = verdict.trimEnd().split("\n");
+    const [, badge = "", headline] = /^(?:(PASS|DEGRADED|FAIL)\b:?\s*)?(.*)$/s.exec(first);
+    const details = rest.map((line) => make("p", {}, ...rich(line.trim())));
+    header(title, { tone: badge.toLowerCase() || (clean ? "pass" : "fail"), badge, headline, details });
+  };
+  return { data: JSON.parse(by("data").textContent), by, make, rich, colour, oneStop, commands, header, head };
 })();

@@ -1,6 +1,6 @@
 "use strict";
 (() => {
-  const { data: sheet, by, make, colour, commands, head } = faultline;
+  const { data: sheet, by, make, rich, colour, commands, head } = faultline;
   const SVG = "http://www.w3.org/2000/svg";
   const draw = (tag, attributes, text) => {
     const element = document.createElementNS(SVG, tag);
@@ -9,8 +9,9 @@
     return element;
   };
   const percent = (share) => `${(share * 100).toFixed(share > 0 && share < 0.1 ? 1 : 0)} %`;
+  const heading = (title) => make("h2", {}, ...rich(title));
   const redrawn = [];
-  /** Hues that are told apart beside one another; later kinds are rare, and share them. */
+  /** Hues that are easy to distinguish. Rarer kinds of failure reuse them. */
   const HUES = [355, 32, 275, 205, 320, 165];
   const shade = (kind) => `hsl(${HUES[kind % HUES.length]} 62% 52%)`;
 
@@ -19,7 +20,7 @@
   const cases = ({ one, ran, failed, failures }) => {
     const total = ran.reduce((sum, [from, to]) => sum + to - from + 1, 0);
     const kinds = new Map(failed);
-    /** The seed at a place, and the place of a seed. */
+    /** Returns the seed of the n-th square. */
     const seedAt = (place) => {
       let left = place;
       for (const [from, to] of ran) {
@@ -28,7 +29,7 @@
       }
       return null;
     };
-    const canvas = make("canvas", { tabIndex: 0, role: "application", ariaLabel: `${total} ${one}s by seed, ${failed.length} failed` });
+    const canvas = make("canvas", { tabIndex: 0, role: "application", ariaLabel: `${total} ${one}${total === 1 ? "" : "s"} by seed, ${failed.length} failed` });
     const here = make("output", { className: "here", ariaLive: "polite" });
     let size = 12;
     let columns = 1;
@@ -68,7 +69,7 @@
       const seed = seedAt(chosen);
       if (seed === null) return;
       const kind = kinds.get(seed);
-      here.textContent = `seed ${seed}: ${kind === undefined ? "all laws held" : `${failures[kind].law}, ${failures[kind].what}`}`;
+      here.textContent = `seed ${seed}: ${kind === undefined ? "no violation" : `${failures[kind].law}, ${failures[kind].what}`}`;
     };
     const choose = (place) => {
       chosen = Math.min(Math.max(place, 0), total - 1);
@@ -104,24 +105,24 @@
       patch.style.background = shade(kind);
       return make("li", { id: `failure-${kind}`, tabIndex: -1 },
         make("h3", {}, patch, `${failure.law} `, make("small", { textContent: `${failure.seeds} of ${total}, ${percent(failure.seeds / Math.max(total, 1))}` })),
-        make("p", { textContent: failure.what }), make("dl", {}, ...commands(failure.commands)));
+        make("p", {}, ...rich(failure.what)), make("dl", {}, ...commands(failure.commands)));
     });
     return [
-      make("h2", { textContent: `Every ${one}` }),
-      make("p", { className: "note", textContent: "A square each, by seed; those that broke something are coloured by what they broke. Arrow keys move, Enter tells more." }),
+      heading("Results by seed"),
+      make("p", { className: "note", textContent: `One square per ${one}; failures are coloured by kind. Arrow keys select a seed, Enter jumps to its failure.` }),
       canvas, here,
-      make("h2", { textContent: "What broke" }),
-      kindsOf.length > 0 ? make("ol", { className: "failures" }, ...kindsOf) : make("p", { textContent: "Nothing." }),
+      heading("Failures"),
+      kindsOf.length > 0 ? make("ol", { className: "failures" }, ...kindsOf) : make("p", { textContent: "None." }),
     ];
   };
 
   // ---- Shares
 
-  const bars = ({ title, bars }) => [make("h2", { textContent: title }), make("table", { className: "bars" }, make("tbody", {},
+  const bars = ({ title, bars }) => [heading(title), make("table", { className: "bars" }, make("tbody", {},
     ...bars.map(([name, share]) => {
       const bar = make("i", {});
       bar.style.width = `${share * 100}%`;
-      return make("tr", {}, make("th", { scope: "row", textContent: name }), make("td", {}, make("span", {}, bar)),
+      return make("tr", {}, make("th", { scope: "row" }, ...rich(name)), make("td", {}, make("span", {}, bar)),
         make("td", { textContent: percent(share) }));
     })))];
 
@@ -135,12 +136,12 @@
         part.style.width = `${(count / all) * 100}%`;
         return part;
       });
-      return make("td", { className: tone }, text, ...(parts.length > 0 ? [make("span", { className: "runs", ariaHidden: "true" }, ...parts)] : []));
+      return make("td", { className: tone }, ...rich(text), ...(parts.length > 0 ? [make("span", { className: "runs", ariaHidden: "true" }, ...parts)] : []));
     };
-    return [make("h2", { textContent: title }), make("div", { className: "wide", tabIndex: 0, role: "region", ariaLabel: title }, make("table", { className: "grid" },
-      make("thead", {}, make("tr", {}, ...[corner, ...head].map((name) => make("th", { scope: "col", textContent: name })))),
+    return [heading(title), make("div", { className: "wide", tabIndex: 0, role: "region", ariaLabel: title }, make("table", { className: "grid" },
+      make("thead", {}, make("tr", {}, ...[corner, ...head].map((name) => make("th", { scope: "col" }, ...rich(name))))),
       make("tbody", {}, ...rows.map((row) => make("tr", {},
-        make("th", { scope: "row" }, row.name, ...(row.about ? [make("small", { textContent: row.about })] : [])), ...row.cells.map(cell))))))];
+        make("th", { scope: "row" }, ...rich(row.name), ...(row.about ? [make("small", {}, ...rich(row.about))] : [])), ...row.cells.map(cell))))))];
   };
 
   // ---- Dots on a logarithmic axis
@@ -151,7 +152,7 @@
   };
   const dots = ({ title, unit, rows }) => {
     if (rows.every((row) => row.values.every((value) => value === 0))) {
-      return [make("h2", { textContent: title }), make("p", { textContent: "0 in every run." })];
+      return [heading(title), make("p", { textContent: "0 in every run." })];
     }
     const figure = make("figure", { className: "dots" });
     const paint = () => {
@@ -163,7 +164,7 @@
       const most = Math.max(...values, ticks[1][0]);
       const shown = ticks.filter(([value], index) => index === 0 || ticks[index - 1][0] < most);
       const [low, high] = [Math.log10(shown[0][0]), Math.log10(Math.max(shown.at(-1)[0], most))];
-      // The first place is nothing; the last is never, where that is so of any.
+      // Zero and "never" have no place on a log scale, so they get a column at either end.
       const [zero, never] = [left + 8, width - right - 20];
       const isEver = rows.every((row) => row.values.every((value) => value !== null));
       const end = isEver ? never : never - 56;
@@ -197,22 +198,22 @@
       figure.replaceChildren(svg);
     };
     redrawn.push(paint);
-    const note = "A dot is a run; on the right stand the median and, in brackets, the worst.";
-    return [make("h2", { textContent: title }), make("p", { className: "note", textContent: note }), figure];
+    const note = "One dot per run, on a log scale. Right: median (worst).";
+    return [heading(title), make("p", { className: "note", textContent: note }), figure];
   };
 
-  // ---- All of it
+  // ---- Page
 
   head(sheet);
   const draws = { cases, bars, grid, dots };
   by("parts").append(...sheet.parts.map((part) => make("section", {}, ...draws[part.kind](part))));
   if (sheet.commands.length > 0) {
-    by("parts").append(make("section", {}, make("h2", { textContent: "What to type next" }), make("dl", {}, ...commands(sheet.commands))));
+    by("parts").append(make("section", {}, heading("Next steps"), make("dl", {}, ...commands(sheet.commands))));
   }
   const all = () => redrawn.forEach((paint) => paint());
   let width = 0;
   new ResizeObserver(() => {
-    // Drawing changes the height, which is nothing new.
+    // Drawing changes the height, which must not trigger another redraw.
     if (document.body.clientWidth === width) return;
     width = document.body.clientWidth;
     all();

@@ -1,137 +1,139 @@
-//! Many runs as a page: a campaign, a table of outcomes, what disasters cost. It has the colours and the manners of the page of one run.
+//! HTML report of many runs: a campaign, a table of outcomes, a disaster recovery comparison.
 //!
-//! A [`Sheet`] is made of parts, each of which the script draws in its own way and a screen reader meets as a table or a list.
+//! A [`Sheet`] is a list of parts. All text is shown as text, never as markup, except that a span between backticks is
+//! set as code.
 
 use serde::Serialize;
 
 use super::Command;
 
-/// A page of many runs.
+/// Report of many runs.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Sheet {
-    /// What was run.
+    /// Page heading.
     pub title: String,
-    /// What came of it, in lines.
+    /// Summary: a headline, then any further lines. A leading `PASS`, `DEGRADED` or `FAIL` becomes a green, amber or red
+    /// badge and colours the header.
     pub verdict: String,
-    /// Whether nothing was broken.
+    /// Colour of a header whose verdict has no status word: green if true, otherwise red.
     pub clean: bool,
-    /// What there is to see, in this order.
+    /// Sections, in page order.
     pub parts: Vec<Part>,
-    /// What to type next.
+    /// Suggested follow-up commands.
     pub commands: Vec<Command>,
 }
 
-/// Something to see.
+/// Section of a sheet.
 #[derive(Clone, Debug, Serialize)]
 #[serde(tag = "kind", rename_all = "lowercase")]
 pub enum Part {
-    /// A square for each case, coloured by how it failed.
+    /// One square per seed, coloured by the kind of failure.
     Cases(Cases),
-    /// Shares as bars.
+    /// Bar chart of shares.
     Bars(Bars),
-    /// A table with coloured cells.
+    /// Table with coloured cells.
     Grid(Grid),
-    /// A dot for each run, on a logarithmic axis.
+    /// One dot per run, on a logarithmic axis.
     Dots(Dots),
 }
 
-/// The cases of a campaign.
+/// Seeds of a campaign and their failures.
 #[derive(Clone, Debug, Serialize)]
 pub struct Cases {
-    /// What one is called: `schedule`, `run`.
+    /// Singular noun for a case: `schedule`, `run`.
     pub one: &'static str,
-    /// Seeds that were run: first and last of each stretch, ascending.
+    /// Seeds that were run, as ascending inclusive ranges.
     pub ran: Vec<(u64, u64)>,
-    /// Seeds that failed, each with the position of its kind.
+    /// Seeds that failed, each with an index into `failures`.
     pub failed: Vec<(u64, usize)>,
-    /// Kinds of failures, the most frequent first.
+    /// Kinds of failure, most frequent first.
     pub failures: Vec<FailureKind>,
 }
 
-/// Failures that are probably one.
+/// Failures with the same signature.
 #[derive(Clone, Debug, Serialize)]
 pub struct FailureKind {
-    /// The law.
+    /// Id of the violated invariant.
     pub law: String,
-    /// What was wrong with the smallest seed.
+    /// Description of the violation in the smallest seed.
     pub what: String,
-    /// How many seeds failed so.
+    /// Number of seeds that failed this way.
     pub seeds: u64,
-    /// What to type to see it.
+    /// Commands that reproduce it.
     pub commands: Vec<Command>,
 }
 
-/// Shares.
+/// Bar chart of shares.
 #[derive(Clone, Debug, Serialize)]
 pub struct Bars {
-    /// What they are shares of.
+    /// Section heading.
     pub title: String,
-    /// Each with its name and its share from 0 to 1.
+    /// Label and share, from 0 to 1, of each bar.
     pub bars: Vec<(String, f64)>,
 }
 
-/// How good something is.
+/// Severity of a result, shown as a colour and a symbol.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Tone {
-    /// Nothing can be said.
+    /// No colour: informational.
     #[default]
     None,
-    /// As it should be.
+    /// Green: PASS.
     Good,
-    /// Something happened that people notice.
+    /// Amber: DEGRADED.
     Slight,
-    /// Somebody has to do something.
+    /// Red: FAIL.
     Bad,
 }
 
-/// A table.
+/// Table.
 #[derive(Clone, Debug, Serialize)]
 pub struct Grid {
-    /// What it shows.
+    /// Section heading.
     pub title: String,
-    /// What the rows are.
+    /// Heading of the column of row names.
     pub corner: &'static str,
-    /// The columns.
+    /// Headings of the other columns.
     pub head: Vec<String>,
-    /// The rows.
+    /// Rows, from the top.
     pub rows: Vec<Row>,
 }
 
-/// A row of a table.
+/// Table row.
 #[derive(Clone, Debug, Serialize)]
 pub struct Row {
-    /// Its name.
+    /// Row heading.
     pub name: String,
-    /// More about it; may be empty.
+    /// Description below the heading; may be empty.
     pub about: String,
-    /// A cell for each column.
+    /// One cell per column.
     pub cells: Vec<Cell>,
 }
 
-/// A cell of a table.
+/// Table cell.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Cell {
-    /// What it says, in lines.
+    /// Content; line breaks are kept.
     pub text: String,
-    /// Its colour.
+    /// Background colour.
     pub tone: Tone,
-    /// How many runs were how good, for a bar; may be empty.
+    /// Number of runs per tone, drawn as a stacked bar; may be empty.
     pub runs: Vec<(Tone, u64)>,
 }
 
-/// Values of many runs.
+/// Dot plot of one metric over many runs.
 #[derive(Clone, Debug, Serialize)]
 pub struct Dots {
-    /// What they are.
+    /// Section heading.
     pub title: String,
-    /// In what they are measured.
+    /// Unit of the values.
     pub unit: DotUnit,
-    /// Rows of runs of one kind.
+    /// Rows, from the top.
     pub rows: Vec<DotRow>,
 }
 
-/// In what dots are measured.
+/// Unit of a dot plot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum DotUnit {
@@ -141,28 +143,28 @@ pub enum DotUnit {
     Records,
 }
 
-/// Runs of one kind.
+/// Runs of one configuration.
 #[derive(Clone, Debug, Serialize)]
 pub struct DotRow {
-    /// What rows next to one another may share.
+    /// Heading shared by adjacent rows.
     pub group: String,
-    /// What tells them apart.
+    /// Row label.
     pub name: String,
-    /// A value for each run; `null` is never.
+    /// One value per run; `None` is drawn as "never".
     pub values: Vec<Option<f64>>,
-    /// Their median and the worst, in words.
+    /// Median and worst value, formatted.
     pub text: String,
 }
 
-/// The page.
+/// Renders the sheet as one self-contained HTML file.
 ///
 /// # Panics
-/// Never: everything in a sheet can be written as JSON.
+/// Never: every part of a sheet can be serialised as JSON.
 pub fn html(sheet: &Sheet) -> String {
     super::filled(
         include_str!("sheet.html"),
         &[("{{sheet.css}}", include_str!("sheet.css")), ("{{sheet.js}}", include_str!("sheet.js"))],
-        &serde_json::to_string(sheet).expect("a sheet has no maps with odd keys"),
+        &serde_json::to_string(sheet).expect("a sheet has only string keys"),
     )
 }
 
@@ -171,5 +173,5 @@ fn what_users_write_stays_text() {
     let name = "</script><script>alert(1)</script>{{sheet.js}}";
     let html = html(&Sheet { title: name.to_owned(), ..Sheet::default() });
     assert!(!html.contains("<script>alert") && html.contains("\\u003c/script>\\u003cscript>alert(1)"));
-    assert_eq!(html.matches("{{").count(), 1, "the name alone has braces, and nothing was put there");
+    assert_eq!(html.matches("{{").count(), 1, "only the name has braces, and it was not expanded");
 }
