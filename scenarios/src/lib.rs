@@ -30,6 +30,7 @@ pub mod scenario;
 pub mod schedule;
 pub mod schema;
 mod seeds;
+pub mod settings;
 mod shell;
 pub mod swarm;
 pub mod topology;

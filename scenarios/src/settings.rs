@@ -1,0 +1,170 @@
+//! Settings of a scenario by key: what `--set` and `--vary` change, and what `sim compare` lists.
+//!
+//! [`Scenario::with_setting`] changes one, [`Scenario::setting_values`] returns all. A key is one of:
+//!
+//! | key | example |
+//! |---|---|
+//! | the real name of an option | `min.insync.replicas`, `acks`, `tickTime` |
+//! | the same after `broker.`, `zookeeper.`, `producer.`, `consumer.` or `mirror.` | `producer.request.timeout.ms` |
+//! | a value of the scenario | `replication.factor`, `kafka.version`, `wan`, `supervisor.start_up` |
+//! | the delay of one link, the site of one host | `wan.london.frankfurt`, `site.zk4.fra` |
+//! | any of the first three after the name of one of several clusters | `standby.min.insync.replicas` |
+
+mod general;
+mod layout;
+mod options;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use self::general::{OF_CLUSTER, OF_WORLD};
+use self::options::Owner;
+use crate::nearest::hint;
+use crate::scenario::Scenario;
+
+/// Reason why a setting was not applied.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Refusal {
+    /// No setting has this key.
+    Unknown,
+    /// The cluster has nothing that the setting applies to. Another cluster of the scenario may.
+    NotApplicable(String),
+    /// The key or the value is invalid.
+    Invalid(String),
+}
+
+impl Refusal {
+    fn expected(what: impl std::fmt::Display) -> Self {
+        Self::Invalid(format!("expected {what}"))
+    }
+}
+
+impl Scenario {
+    /// Returns the scenario with one setting changed wherever it applies. The [module](self) lists the keys.
+    ///
+    /// # Errors
+    /// The key is unknown or ambiguous, it applies to nothing in this scenario, or a scenario file with this value would be
+    /// invalid. The message starts with `KEY=VALUE`.
+    pub fn with_setting(&self, key: &str, value: &str) -> Result<Self, String> {
+        self.with_settings(&[(key, value)])
+    }
+
+    /// Applies settings in order and validates only the result, so that they may depend on each other, as
+    /// `replication.factor` and `min.insync.replicas` do.
+    ///
+    /// # Errors
+    /// As [`Scenario::with_setting`].
+    pub fn with_settings(&self, settings: &[(impl AsRef<str>, impl AsRef<str>)]) -> Result<Self, String> {
+        let settings: Vec<(&str, &str)> =
+            settings.iter().map(|(key, value)| (key.as_ref().trim(), value.as_ref().trim())).collect();
+        let mut changed = self.clone();
+        for (key, value) in &settings {
+            changed = changed.apply(key, value).map_err(|why| format!("{key}={value}: {}", self.explain(key, why)))?;
+        }
+        let all = || settings.iter().map(|(key, value)| format!("{key}={value}")).collect::<Vec<_>>().join(", ");
+        let valid = Self::parse("", &changed.to_yaml()).map_err(|errors| {
+            let messages: BTreeSet<String> = errors.into_iter().map(|error| error.message).collect();
+            format!("{}: {}", all(), messages.into_iter().collect::<Vec<_>>().join("; "))
+        })?;
+        let valid = valid.seen_from(self.cluster_id);
+        // The producer silently overrides some defaults. It must not override a value that was asked for.
+        let (asked, effective) = (changed.setting_values(), valid.setting_values());
+        for (name, needs) in options::OVERRIDDEN {
+            let is_overridden =
+                || asked.iter().any(|(key, value)| key.ends_with(name) && effective.get(key) != Some(value));
+            if settings.iter().any(|(key, _)| key.ends_with(name)) && is_overridden() {
+                return Err(format!("{}: `{name}` {needs}", all()));
+            }
+        }
+        Ok(valid)
+    }
+
+    /// Returns the effective value of every setting, defaults included, by the shortest key that
+    /// [`Scenario::with_setting`] accepts for it. Faults and expectations are not settings.
+    ///
+    /// Where brokers or clients differ, the value lists one value for each, separated by `, `. With several clusters, keys
+    /// start with the cluster's name. Derived entries, which cannot be set, are `mode`, `known.bugs` and those that start
+    /// with `layout.`, such as `layout.voters` = `london 2, frankfurt 2`.
+    pub fn setting_values(&self) -> BTreeMap<String, String> {
+        let mut values = BTreeMap::new();
+        for id in self.cluster_ids() {
+            let one = self.seen_from(id);
+            let prefix = if one.cluster_name.is_empty() { String::new() } else { format!("{}.", one.cluster_name) };
+            let own = general::values(OF_CLUSTER, &one).chain(options::values(&one)).chain(layout::of_cluster(&one));
+            values.extend(own.map(|(key, value)| (format!("{prefix}{key}"), value)));
+        }
+        values.extend(general::values(OF_WORLD, self).chain(options::of_mirrors(self)).chain(layout::of_world(self)));
+        values
+    }
+
+    fn apply(&self, key: &str, value: &str) -> Result<Self, Refusal> {
+        let mut changed = self.clone();
+        let of_world = general::set(OF_WORLD, &mut changed, key, value);
+        match or_else(of_world, || layout::set(&mut changed, key, value)) {
+            Err(Refusal::Unknown) => {}
+            result => return result.map(|()| changed),
+        }
+        match self.apply_in_clusters(None, key, value) {
+            Err(Refusal::Unknown) => {}
+            result => return result,
+        }
+        let names = self.cluster_ids().filter_map(|id| self.name_of_cluster(id)).filter(|name| !name.is_empty());
+        let mut prefixed = names.filter_map(|name| Some((name, key.strip_prefix(name)?.strip_prefix('.')?)));
+        match prefixed.next() {
+            Some((cluster, key)) => self.apply_in_clusters(Some(cluster), key, value),
+            None => options::set_in_mirrors(&mut changed, key, value).map(|()| changed),
+        }
+    }
+
+    /// Applies a setting to the cluster named `only`, or to every cluster to which it applies.
+    fn apply_in_clusters(&self, only: Option<&str>, key: &str, value: &str) -> Result<Self, Refusal> {
+        let (mut is_applied, mut why_not) = (false, Refusal::Unknown);
+        let changed = self.try_in_each_cluster(|one| {
+            if only.is_some_and(|name| name != one.cluster_name) {
+                return Ok(());
+            }
+            match or_else(general::set(OF_CLUSTER, one, key, value), || options::set(one, key, value)) {
+                Ok(()) => is_applied = true,
+                Err(why @ Refusal::NotApplicable(_)) => why_not = why,
+                Err(why) => return Err(why),
+            }
+            Ok(())
+        })?;
+        if is_applied { Ok(changed) } else { Err(why_not) }
+    }
+
+    fn explain(&self, key: &str, refusal: Refusal) -> String {
+        let (Refusal::NotApplicable(why) | Refusal::Invalid(why)) = refusal else { return self.unknown(key) };
+        why
+    }
+
+    fn unknown(&self, key: &str) -> String {
+        let values = self.setting_values();
+        if values.contains_key(key) {
+            return format!(
+                "`{key}` is derived and cannot be set; move a host with `site.HOST=SITE`, or edit the scenario file"
+            );
+        }
+        let options = Owner::ALL.into_iter().flat_map(Owner::keys);
+        let keys: Vec<String> = values.into_keys().chain(options).chain(layout::keys(self)).collect();
+        let hint = hint(key, keys.iter().map(String::as_str));
+        format!("`{key}` is not a simulated setting{hint} (`sim scenarios settings` lists the keys)")
+    }
+}
+
+/// Returns `first`, or the result of `next` if the key was unknown to the first.
+fn or_else(first: Result<(), Refusal>, next: impl FnOnce() -> Result<(), Refusal>) -> Result<(), Refusal> {
+    if first == Err(Refusal::Unknown) { next() } else { first }
+}
+
+/// Returns the common value, or all values separated by `, ` if they differ; `None` if there is none.
+fn summarize(values: impl IntoIterator<Item = String>) -> Option<String> {
+    let values: Vec<String> = values.into_iter().collect();
+    let first = values.first()?;
+    if values.iter().all(|value| value == first) {
+        return Some(first.clone());
+    }
+    Some(values.iter().map(|value| if value.is_empty() { "unset" } else { value }).collect::<Vec<_>>().join(", "))
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,102 @@
+use crate::{Scenario, library};
+
+fn scenario(name: &str) -> Scenario {
+    Scenario::library(name).unwrap()
+}
+
+/// Returns the entries that `settings` change, as `key=value`.
+fn changes(name: &str, settings: &[(&str, &str)]) -> Vec<String> {
+    let base = scenario(name);
+    let (before, after) = (base.setting_values(), base.with_settings(settings).unwrap().setting_values());
+    let changed = after.into_iter().filter(|(key, value)| before.get(key) != Some(value));
+    changed.map(|(key, value)| format!("{key}={value}")).collect()
+}
+
+#[test]
+fn a_setting_changes_what_its_key_names_and_nothing_else() {
+    for (name, key, value, expected) in [
+        ("stretch-cluster", "min.insync.replicas", "2", "min.insync.replicas=2"),
+        ("stretch-cluster", "broker.min.insync.replicas", "2", "min.insync.replicas=2"),
+        ("stretch-cluster", "tickTime", "500", "tickTime=500"),
+        ("stretch-cluster", "zookeeper.syncLimit", "9", "syncLimit=9"),
+        ("stretch-cluster", "zookeeper.session.timeout.ms", "6000", "zookeeper.session.timeout.ms=6000"),
+        ("stretch-cluster", "consumer.request.timeout.ms", "900", "consumer.request.timeout.ms=900"),
+        ("stretch-cluster", "session.timeout.ms", "9000", "session.timeout.ms=9000"),
+        ("stretch-cluster", "replication_factor", "3", "replication.factor=3"),
+        ("stretch-cluster", "wan", "1ms", "wan=1ms"),
+        ("stretch-cluster", "site.zk4.fra", "london", "layout.voters=london 3, frankfurt 1"),
+        ("stretch-cluster", "start_up", "5s", "supervisor.start_up=5s..5s"),
+        ("kraft-stretch-cluster", "broker.session.timeout.ms", "4000", "broker.session.timeout.ms=4000"),
+        ("dr-stretch", "wan.dublin.london", "9ms", "wan.london.dublin=9ms"),
+        ("dr-active-passive", "standby.min.insync.replicas", "1", "standby.min.insync.replicas=1"),
+        ("dr-active-passive", "tasks.max", "3", "mirror.tasks.max=3"),
+        ("dr-active-passive", "mirror.replication.factor", "2", "mirror.replication.factor=2"),
+    ] {
+        assert_eq!(changes(name, &[(key, value)]), [expected], "{name}: {key}");
+    }
+    let both = ["active.min.insync.replicas=1", "standby.min.insync.replicas=1"];
+    assert_eq!(changes("dr-active-passive", &[("min.insync.replicas", "1")]), both);
+}
+
+#[test]
+fn dependent_values_follow_as_they_do_in_kafka() {
+    assert_eq!(changes("stretch-cluster", &[("acks", "1")]), ["acks=1", "enable.idempotence=false"]);
+    assert_eq!(changes("acks-1-loss", &[("acks", "all")]), ["acks=all", "enable.idempotence=true"]);
+    let topics_follow = ["default.replication.factor=3", "replication.factor=3"];
+    assert_eq!(changes("stretch-cluster", &[("default.replication.factor", "3")]), topics_follow);
+}
+
+#[test]
+fn a_version_brings_its_bugs_and_leaves_options_alone() {
+    let changed = changes("stretch-cluster", &[("kafka.version", "2.8.2")]);
+    assert_eq!(changed.len(), 2, "{changed:?}");
+    assert!(changed[1].starts_with("known.bugs="));
+    let old = scenario("stretch-cluster").with_setting("kafka.version", "2.8.2").unwrap();
+    assert_eq!(old.with_setting("kafka.version", "fixed").unwrap(), scenario("stretch-cluster"));
+}
+
+#[test]
+fn settings_are_validated_together() {
+    let base = scenario("stretch-cluster");
+    assert!(base.with_setting("replication.factor", "2").unwrap_err().contains("`min.insync.replicas` is 3"));
+    assert!(base.with_settings(&[("replication.factor", "2"), ("min.insync.replicas", "2")]).is_ok());
+}
+
+#[test]
+fn a_refusal_says_what_would_be_valid() {
+    for (name, key, value, expected) in [
+        ("stretch-cluster", "min.insync.replica", "2", "did you mean `min.insync.replicas`?"),
+        ("stretch-cluster", "acks", "2", "acks=2: expected 0, 1 or all"),
+        ("stretch-cluster", "request.timeout.ms", "1", "`broker.request.timeout.ms` or `producer.request.timeout.ms`"),
+        ("stretch-cluster", "replication.factor", "5", "5 replicas need 5 brokers"),
+        ("stretch-cluster", "topics", "99999999", "expected a smaller number"),
+        ("stretch-cluster", "kafka.version", "x\ny: z", "is not valid; expected `fixed`"),
+        ("stretch-cluster", "broker.session.timeout.ms", "1", "the cluster uses ZooKeeper"),
+        ("stretch-cluster", "tasks.max", "2", "has no mirrors"),
+        ("stretch-cluster", "site.zk4.fra", "londn", "did you mean `london`?"),
+        ("stretch-cluster", "layout.voters", "3", "is derived"),
+        ("stretch-cluster", "wan", "15", "with its unit"),
+        ("kraft-stretch-cluster", "tickTime", "1", "KRaft mode"),
+        ("kraft-stretch-cluster", "zookeeper.session.timeout.ms", "1", "`broker.session.timeout.ms`"),
+        ("acks-1-loss", "enable.idempotence", "true", "requires acks=all"),
+        ("zookeeper-2-2-cut", "acks", "1", "has no producers"),
+    ] {
+        let error = scenario(name).with_setting(key, value).unwrap_err();
+        assert!(error.contains(expected), "{name}: {error}");
+    }
+}
+
+#[test]
+fn every_listed_value_can_be_set_again() {
+    for name in ["wan-cut-two-controllers", "three-zones", "mirror-wan-cut"] {
+        let base = library::find(name).unwrap().scenario().unwrap();
+        let is_derived = |key: &str| key.contains("layout.") || key.ends_with("mode") || key.ends_with("known.bugs");
+        // Mirror workers force these two beyond the range that can be configured.
+        let is_forced =
+            |key: &str| ["mirror.producer.delivery.timeout.ms", "mirror.producer.max.block.ms"].contains(&key);
+        let mut values: Vec<_> = base.setting_values().into_iter().collect();
+        values.retain(|(key, value)| !is_derived(key) && !is_forced(key) && !value.contains(", "));
+        assert!(values.len() > 100, "{name}");
+        assert_eq!(base.with_settings(&values).unwrap(), base, "{name}");
+    }
+}
