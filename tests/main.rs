@@ -22,6 +22,7 @@ mod names;
 mod old_protocols;
 mod own_test;
 mod page;
+mod permanent;
 mod profile;
 mod shrink;
 mod sight;

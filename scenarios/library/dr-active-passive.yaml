@@ -1,7 +1,7 @@
 name: dr-active-passive
 description: |-
   Two sites, a cluster in each. Applications use the one in London; MirrorMaker copies it into the one in Frankfurt, where their counterparts
-  stand by. London is lost for good; after five minutes an operator fails over. `sim dr` measures what such a disaster costs.
+  stand by. London loses power for 7 minutes; after 5 minutes an operator fails over. `sim dr` measures its permanent loss.
 
 topology:
   sites: [london, frankfurt]

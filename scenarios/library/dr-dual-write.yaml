@@ -1,7 +1,7 @@
 name: dr-dual-write
 description: |-
-  Two sites, a cluster in each. Applications in both sites write every record to both clusters, and know nothing of a mirror. London is lost
-  for good. `sim dr` measures what such a disaster costs.
+  Two sites, a cluster in each. Applications in both sites write every record to both clusters, and know nothing of a mirror. London loses
+  power for 2 minutes. `sim dr` measures its permanent loss.
 
 topology:
   sites: [london, frankfurt]

@@ -1,7 +1,7 @@
 name: dr-stretch
 description: |-
-  One cluster over three sites: a replica of everything and a ZooKeeper server in each, so that two sites are enough. London is lost for good.
-  `sim dr` measures what such a disaster costs.
+  One cluster over three sites: a replica of everything and a ZooKeeper server in each, so that two sites are enough. London loses power for 2 minutes.
+  `sim dr` measures its permanent loss.
 
 topology:
   sites: [london, frankfurt, dublin]

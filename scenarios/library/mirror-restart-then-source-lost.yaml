@@ -1,7 +1,7 @@
 name: mirror-restart-then-source-lost
 description: |-
   MirrorMaker stands beside its source and writes to the other end of the world. Its worker is killed now and then, and copies up to a minute's
-  records once more; after five minutes the source is lost, and an operator fails over. Whoever was moved to that second copy before it was
+  records once more; after five minutes the source loses power for two minutes, and an operator fails over. Whoever was moved to that second copy before it was
   whole passes records by that have only a first one. What has to come together is drawn from the seed.
 
 topology:

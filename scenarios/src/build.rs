@@ -19,7 +19,8 @@ use models::time::Span;
 use thiserror::Error;
 
 use crate::scenario::Scenario;
-use crate::units::show_span;
+pub use crate::schedule::FOREVER;
+use crate::units::{show_duration, show_span};
 use crate::yaml::{self, ScenarioError, scalar};
 
 /// Why a scenario could not be built.
@@ -108,16 +109,16 @@ impl Scenario {
     }
 
     /// The scenario with one more fault, `at` so long after the end of the start-up. What the seed would draw besides falls away: from
-    /// now on only that happens which is said here.
+    /// now on only that happens which is said here. A fault `lasting` [`FOREVER`] is permanent.
     ///
     /// # Errors
     /// Nothing is called so, or the kind of fault needs other fields.
     pub fn fault(mut self, at: Span, lasting: Span, what: What) -> Result<Self, BuildError> {
         self.chaos = None;
-        self.phases.faults = self.phases.faults.max(at + lasting);
+        self.phases.faults = self.phases.faults.max(if lasting == FOREVER { at } else { at + lasting });
         let mut entry = format!("{{at: {}, fault: {}", show_span(at), scalar(&what.kind));
         if lasting > Span::ZERO {
-            entry += &format!(", for: {}", show_span(lasting));
+            entry += &format!(", for: {}", show_duration(lasting));
         }
         for (name, value) in &what.fields {
             entry += &format!(", {}: {value}", scalar(name));

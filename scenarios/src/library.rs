@@ -22,6 +22,8 @@ macro_rules! library {
 /// The default comes first.
 const ENTRIES: &[Entry] = library![in "":
     "stretch-cluster",
+    "three-zones",
+    "two-sites-witness",
     "wan-cut-zero-controllers",
     "wan-cut-two-controllers",
     "wan-cut-one-controller",

@@ -8,6 +8,9 @@ use crate::choice::Choice;
 use crate::fault::{Fault, ProcessSelector, Victim};
 use crate::scenario::Scenario;
 
+/// Duration of a permanent fault (`for: forever`), which is never undone.
+pub const FOREVER: Span = Span::MAX;
+
 /// Faults by ascending beginning. A replay file holds this, never the profile that it was drawn from.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Schedule {
@@ -24,7 +27,7 @@ pub struct Timed {
     pub name: Option<String>,
     /// Beginning, since the end of the warm-up.
     pub at: Span,
-    /// How long.
+    /// Duration; [`FOREVER`] for a permanent fault.
     pub duration: Span,
     /// What.
     pub fault: Fault,
@@ -40,7 +43,7 @@ pub struct Planned {
     pub name: Option<String>,
     /// Beginning, since the end of the warm-up.
     pub at: Span,
-    /// How long.
+    /// Duration; [`FOREVER`] for a permanent fault.
     pub duration: Span,
     /// What. Where the seed has a choice, one of the possibilities.
     pub fault: Fault,
@@ -57,9 +60,24 @@ impl Planned {
         Self { name: None, at, duration, fault, choice: None, cluster: ClusterId::default() }
     }
 
-    /// The moment it is over, since the end of the warm-up.
+    /// Creates a fault that begins `at` after the warm-up and is never undone.
+    pub fn permanent(at: Span, fault: Fault) -> Self {
+        Self::new(at, FOREVER, fault)
+    }
+
+    /// Returns whether the fault is never undone.
+    pub fn is_permanent(&self) -> bool {
+        self.duration == FOREVER
+    }
+
+    /// Returns the time at which the fault ends, since the end of the warm-up; [`FOREVER`] if it is permanent.
     pub fn end(&self) -> Span {
         self.at + self.duration
+    }
+
+    /// Returns the time of the fault's last event: its end, or its beginning if it is permanent.
+    pub fn last_event(&self) -> Span {
+        if self.is_permanent() { self.at } else { self.end() }
     }
 
     /// Whether it names somebody by what only a cluster knows: `broker.id`, `myid` or a role.
@@ -80,9 +98,19 @@ impl Planned {
 }
 
 impl Timed {
-    /// The moment it is over, since the end of the warm-up.
+    /// Returns whether the fault is never undone.
+    pub fn is_permanent(&self) -> bool {
+        self.duration == FOREVER
+    }
+
+    /// Returns the time at which the fault ends, since the end of the warm-up; [`FOREVER`] if it is permanent.
     pub fn end(&self) -> Span {
         self.at + self.duration
+    }
+
+    /// Returns the time of the fault's last event: its end, or its beginning if it is permanent.
+    pub fn last_event(&self) -> Span {
+        if self.is_permanent() { self.at } else { self.end() }
     }
 
     /// The same as an entry of a scenario, without its name.
@@ -134,8 +162,8 @@ impl Schedule {
         Scenario { faults: self.faults.iter().map(planned).collect(), chaos: None, ..scenario.clone() }
     }
 
-    /// The moment all faults are over, since the end of the warm-up.
+    /// Returns the time of the last fault event, since the end of the warm-up. Only permanent faults are active after it.
     pub fn end(&self) -> Span {
-        self.faults.iter().map(Timed::end).max().unwrap_or(Span::ZERO)
+        self.faults.iter().map(Timed::last_event).max().unwrap_or(Span::ZERO)
     }
 }

@@ -6,6 +6,11 @@ use std::fmt;
 use models::time::Span;
 use serde::{Deserialize, Serialize};
 
+use crate::schedule::FOREVER;
+
+/// Spelling of [`FOREVER`] in scenario files and on the command line.
+pub const PERMANENT: &str = "forever";
+
 /// A share in parts per million, 0 to 1,000,000.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Share(u32);
@@ -154,6 +159,16 @@ pub(crate) fn parse_share(text: &str) -> Option<Share> {
 /// Writes a span in the largest unit that needs no decimals.
 pub fn show_span(span: Span) -> String {
     if span == Span::ZERO { "0s".to_owned() } else { show_with_unit(span.as_ns(), SPAN_UNITS) }
+}
+
+/// Parses the duration of a fault: a span, or `forever`, which gives [`FOREVER`].
+pub fn parse_duration(text: &str) -> Option<Span> {
+    if text == PERMANENT { Some(FOREVER) } else { parse_span(text) }
+}
+
+/// Formats the duration of a fault as [`parse_duration`] reads it.
+pub fn show_duration(duration: Span) -> String {
+    if duration == FOREVER { PERMANENT.to_owned() } else { show_span(duration) }
 }
 
 /// A span for people, who read `3.0921s` sooner than `3092100us`. Nothing of it is left out.

@@ -10,6 +10,9 @@ use crate::topology::{SiteId, Topology};
 /// When the cut begins, after the warm-up.
 pub const CUT_AT: Span = Span::from_secs(10);
 
+/// Time for which the fault phase continues after a permanent fault: long enough for sessions to expire and ISRs to shrink.
+pub const PERMANENT_PHASE: Span = Span::from_secs(60);
+
 /// The silent loss of all packets between `site` and the others, or between all sites if none is given. `None` where fewer than two
 /// sites have hosts.
 pub fn cut(topology: &Topology, site: Option<SiteId>) -> Option<Fault> {
@@ -31,12 +34,12 @@ pub fn cut(topology: &Topology, site: Option<SiteId>) -> Option<Fault> {
 
 impl Scenario {
     /// The same scenario with `fault` for `length`, from [`CUT_AT`] on, in place of all that its file or a seed makes go wrong. The
-    /// fault phase ends with it.
+    /// fault phase ends with it, or [`PERMANENT_PHASE`] after it begins if `length` is [`FOREVER`](crate::schedule::FOREVER).
     #[must_use]
     pub fn only(&self, name: &str, fault: Fault, length: Span) -> Self {
         let mut scenario = self.clone();
         let planned = Planned { name: Some(name.to_owned()), ..Planned::new(CUT_AT, length, fault) };
-        scenario.phases.faults = planned.end();
+        scenario.phases.faults = if planned.is_permanent() { CUT_AT + PERMANENT_PHASE } else { planned.end() };
         (scenario.faults, scenario.chaos) = (vec![planned], None);
         scenario
     }

@@ -156,7 +156,9 @@ impl Injector {
         let mut steps = BTreeMap::new();
         for (index, fault) in schedule.faults.iter().enumerate() {
             steps.insert((start + fault.at, Step::Begin(index)), ());
-            steps.insert((start + fault.end(), Step::End(index)), ());
+            if !fault.is_permanent() {
+                steps.insert((start + fault.end(), Step::End(index)), ());
+            }
         }
         Self {
             faults: schedule.faults.clone(),
@@ -178,9 +180,9 @@ impl Injector {
         self.steps.first_key_value().map(|((at, _), ())| *at)
     }
 
-    /// When the last fault ends; the start if there is none.
+    /// Returns the time of the last fault event; the start if there is none.
     pub(crate) fn end(&self) -> Instant {
-        self.start + self.faults.iter().map(Timed::end).max().unwrap_or(Span::ZERO)
+        self.start + self.faults.iter().map(Timed::last_event).max().unwrap_or(Span::ZERO)
     }
 
     /// Does what is due by now.

@@ -13,6 +13,7 @@ use replay::verdict::together::{together, with_mirrors};
 use scenarios::Scenario;
 use scenarios::deployment::Deployment;
 use scenarios::fault::ProcessSelector;
+use scenarios::schedule::Schedule;
 
 /// A cluster of a run.
 #[derive(Clone, Debug)]
@@ -66,6 +67,12 @@ impl Members {
     /// A cluster; the first if there is none of that number.
     pub(crate) fn of(&self, cluster: ClusterId) -> &Member {
         self.clusters.of(cluster)
+    }
+
+    /// Registers the permanent faults of `schedule` with the checkers, which cannot tell them from their observations.
+    pub(crate) fn set_schedule(&mut self, schedule: &Schedule) {
+        self.clusters.all_mut().iter_mut().for_each(|member| member.jury.set_schedule(schedule));
+        self.mirrors.iter_mut().for_each(|mirror| mirror.set_schedule(schedule));
     }
 
     /// Lets nobody judge the clusters: whoever asks for seconds and records only need not wait for laws.

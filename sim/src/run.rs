@@ -3,6 +3,8 @@
 //! The fault phase lets nothing heal but by itself. Then all faults are off and every liveness law has to hold for a while,
 //! by a deadline that follows from the settings. At the end producers stop and consumers catch up, so that what was
 //! acknowledged can be compared with what can be read. Clients of ZooKeeper stop writing then too.
+//!
+//! Permanent faults stay active to the end. Recovery and the final read then concern the surviving processes only.
 
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -13,7 +15,7 @@ use models::observation::{Observation, Observed};
 use models::time::{Instant, Span};
 use replay::record::{BrokenLaw, Checkpoint, Outcome};
 use replay::subject::Subject;
-use scenarios::deployment::{Deployment, ProcessKind};
+use scenarios::deployment::{Deployment, Process, ProcessKind};
 use scenarios::schedule::Schedule;
 use scenarios::{Scenario, Seeds};
 
@@ -129,7 +131,8 @@ impl Run {
         let deployment = Arc::new(scenario.deployment());
         let start = Instant::ZERO + scenario.phases.warm_up;
         let injector = Injector::new(schedule, start);
-        let clusters = Members::new(&scenario, &deployment, start);
+        let mut clusters = Members::new(&scenario, &deployment, start);
+        clusters.set_schedule(schedule);
         let monitors =
             clusters.all().iter().map(|one| Monitors::new(&one.scenario, &one.deployment, seeds.start_up)).collect();
         let faults_end = injector.end().max(start + scenario.phases.faults);
@@ -172,7 +175,9 @@ impl Run {
         assert_eq!(self.phase, Phase::StartUp, "a schedule can be exchanged only before it begins");
         let injector = Injector::new(schedule, self.start());
         let faults_end = injector.end().max(self.start() + self.scenario.phases.faults);
-        Self { injector, faults_end, rekey: seeds.rekeyed(), ..self.clone() }
+        let mut fork = Self { injector, faults_end, rekey: seeds.rekeyed(), ..self.clone() };
+        fork.clusters.set_schedule(schedule);
+        fork
     }
 
     /// The run as it goes on by other chance: the same state and the same schedule, but every stream begins anew from `seed`.
@@ -209,7 +214,9 @@ impl Run {
         assert!(injector.next().is_none_or(|next| next >= self.now()), "a schedule acts in the future only");
         let faults_end = injector.end().max(self.start() + self.scenario.phases.faults);
         let look = if self.phase == Phase::Faults { faults_end } else { self.look };
-        Self { injector, faults_end, look, ..self.clone() }
+        let mut run = Self { injector, faults_end, look, ..self.clone() };
+        run.clusters.set_schedule(schedule);
+        run
     }
 
     /// What is run.
@@ -464,8 +471,12 @@ impl Run {
         self.writers_drained() && self.consumers_caught_up() && self.clusters.have_mirrored_all()
     }
 
+    fn survivors(&self) -> impl Iterator<Item = &Process> {
+        self.deployment.processes.iter().filter(|process| !self.clusters.of(process.cluster).jury.is_lost(process.id))
+    }
+
     fn writers_drained(&self) -> bool {
-        self.deployment.processes.iter().all(|p| match self.sim.process(p.id) {
+        self.survivors().all(|p| match self.sim.process(p.id) {
             Node::Producer(producer) => producer.is_drained(),
             Node::Session(session) => session.is_idle(),
             _ => true,
@@ -474,12 +485,12 @@ impl Run {
 
     /// Every consumer has read past every acknowledged record of its partitions, in a group of its share.
     fn consumers_caught_up(&self) -> bool {
-        let behind = |process: &scenarios::deployment::Process, partition: &TopicPartition| {
+        let behind = |process: &Process, partition: &TopicPartition| {
             let Node::Consumer(consumer) = self.sim.process(process.id) else { return false };
             let position = consumer.position(*partition).unwrap_or(0);
             consumer.reads(*partition) && self.clusters.of(process.cluster).jury.acknowledged_end(*partition) > position
         };
-        self.deployment.processes.iter().all(|process| match &process.kind {
+        self.survivors().all(|process| match &process.kind {
             ProcessKind::Consumer { partitions, .. } => !partitions.iter().any(|p| behind(process, p)),
             _ => true,
         })

@@ -1,5 +1,6 @@
 //! What the judge is told of a deployment before it sees the first observation.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::id::{BrokerId, Group, HostId, ProcessId, Sid, TopicPartition};
@@ -140,6 +141,8 @@ pub(super) struct Roster {
     numbers: Vec<Option<u16>>,
     /// The dense number of each partition.
     partitions: ByPartition<u32>,
+    /// Processes that permanent faults have removed from the cluster.
+    pub(super) lost: BTreeSet<ProcessId>,
 }
 
 impl Roster {
@@ -169,7 +172,7 @@ impl Roster {
         for (number, PartitionFacts { partition, .. }) in (0..).zip(&facts.partitions) {
             partitions.insert(*partition, number);
         }
-        Self { facts, brokers, servers, numbers, partitions }
+        Self { facts, brokers, servers, numbers, partitions, lost: BTreeSet::new() }
     }
 
     /// What people call a process.
@@ -218,7 +221,23 @@ impl Roster {
 
     /// Whether the scenario wants `process` running in the end.
     pub(super) fn wanted(&self, process: ProcessId) -> bool {
-        self.facts.processes.get(usize::from(process.0)).is_some_and(|process| process.wanted)
+        self.facts.processes.get(usize::from(process.0)).is_some_and(|process| process.wanted) && !self.is_lost(process)
+    }
+
+    /// Returns whether a permanent fault has removed `process` from the cluster.
+    pub(super) fn is_lost(&self, process: ProcessId) -> bool {
+        self.lost.contains(&process)
+    }
+
+    /// Returns whether a permanent fault has removed the broker with this id.
+    pub(super) fn is_broker_lost(&self, id: BrokerId) -> bool {
+        !self.lost.is_empty() && self.broker_number(id).is_some_and(|broker| self.is_lost(self.brokers[broker].1))
+    }
+
+    /// Returns whether there were processes of this kind and permanent faults have removed all of them.
+    pub(super) fn are_all_lost(&self, kind: ProcessKind) -> bool {
+        let mut all = (0..).zip(&self.facts.processes).filter(|(_, process)| process.kind == kind).peekable();
+        all.peek().is_some() && all.all(|(id, _)| self.is_lost(ProcessId(id)))
     }
 }
 

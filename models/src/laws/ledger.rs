@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::id::ProcessId;
 use crate::laws::forgetting::Forgotten;
+use crate::laws::recovery::survivors;
 use crate::laws::sight::Sight;
 use crate::time::{Instant, Span};
 
@@ -197,9 +198,15 @@ pub enum Permit {
     VotersLost,
     /// The target of a mirror has lost copies.
     LossyTarget,
+    /// After permanent faults, no connected group of servers has a majority of the voters.
+    NoSurvivingQuorum,
+    /// After permanent faults, a partition has fewer replicas than `min.insync.replicas`, or none that may be elected.
+    TooFewSurvivingReplicas,
+    /// A permanent fault leaves the surviving processes slow, unreliable or only partly connected.
+    PermanentlyDegraded,
 }
 
-const PERMITS: usize = 15;
+const PERMITS: usize = 18;
 
 impl Permit {
     const ALL: [Self; PERMITS] = [
@@ -218,6 +225,9 @@ impl Permit {
         Self::LastKnownLeader,
         Self::VotersLost,
         Self::LossyTarget,
+        Self::NoSurvivingQuorum,
+        Self::TooFewSurvivingReplicas,
+        Self::PermanentlyDegraded,
     ];
 
     /// The reason in words, with its KIP.
@@ -255,6 +265,11 @@ impl Permit {
             Self::LossyTarget => {
                 "known hazard: the target had lost copies, and a mirror moves no group back there unless it has gone back at the source"
             }
+            Self::NoSurvivingQuorum => "a permanent fault left no connected majority of the voters",
+            Self::TooFewSurvivingReplicas => {
+                "a permanent fault left a partition with fewer replicas than min.insync.replicas, or with none that is in sync"
+            }
+            Self::PermanentlyDegraded => "a permanent fault still affects the surviving processes",
             Self::KnownBreach => "known to be broken, as the scenario says",
             Self::NoForceSync => "forceSync=no: a ZooKeeper server acknowledges what no fsync has covered",
             Self::LeaderWritesIsr => {
@@ -353,13 +368,21 @@ pub(super) struct Ledger {
     forgotten: Option<Forgotten>,
     /// Whether nobody can ever lead the metadata quorum again.
     is_leaderless: bool,
+    /// Consequence of permanent faults that excuses liveness violations.
+    waiver: Option<Permit>,
 }
 
 impl Ledger {
     /// Breaches of the laws in `known` are counted and fail nothing. Those that need more than there is to see are not judged.
     pub(super) fn new(known: &[Law], sight: Sight) -> Self {
         let tally = |law: &Law| Tally { known: known.contains(law), blind: law.blind(sight), ..Tally::default() };
-        Self { tallies: Law::ALL.iter().map(tally).collect(), first: None, forgotten: None, is_leaderless: false }
+        Self {
+            tallies: Law::ALL.iter().map(tally).collect(),
+            first: None,
+            forgotten: None,
+            is_leaderless: false,
+            waiver: None,
+        }
     }
 
     /// `law` looked at `facts` more facts.
@@ -383,7 +406,9 @@ impl Ledger {
         let forgotten = self.forgotten.is_some_and(|forgotten| law.falls_with(forgotten));
         let excuse = forgotten.then_some(Permit::ForgetfulQuorum);
         let leaderless = (self.is_leaderless && law.needs_controllers()).then_some(Permit::VotersLost);
-        if let Some(permit) = permit.or(excuse).or(leaderless).or(tally.known.then_some(Permit::KnownBreach)) {
+        let waiver = self.waiver.filter(|waiver| survivors::waives(*waiver, law));
+        if let Some(permit) = permit.or(excuse).or(leaderless).or(waiver).or(tally.known.then_some(Permit::KnownBreach))
+        {
             tally.permitted[permit as usize] += 1;
         } else if tally.violation.is_none() {
             let (what, state) = words();
@@ -400,6 +425,11 @@ impl Ledger {
     /// Whether nobody can ever lead the metadata quorum again. What cannot come back without is permitted as long as that is so.
     pub(super) fn set_leaderless(&mut self, is_leaderless: bool) {
         self.is_leaderless = is_leaderless;
+    }
+
+    /// Sets the consequence of permanent faults that excuses liveness violations from now on.
+    pub(super) fn set_waiver(&mut self, waiver: Option<Permit>) {
+        self.waiver = waiver;
     }
 
     /// Whether `law` needs more than there is to see.

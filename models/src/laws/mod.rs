@@ -47,6 +47,7 @@ pub use judge::Judge;
 pub use ledger::{Law, LawReport, Outcome, Permit, Unmet, Violation};
 pub use mirrors::{Heartbeats, Lag, MirrorFacts, MirrorFigures, MirrorJudge};
 pub use not_judged::NOT_JUDGED;
+pub use recovery::survivors::Damage;
 pub use service::ServiceLevels;
 pub use sight::Sight;
 pub use views::controller_count::{ControllerCount, ControllerTime};

@@ -66,7 +66,10 @@ impl Size {
             replicas: workload.replication_factor,
             records_per_second: workload.records_per_second,
             phase: scenario.phases.faults,
-            faulty: scenario.faults.iter().fold(Span::ZERO, |sum, fault| sum + fault.duration),
+            faulty: scenario
+                .faults
+                .iter()
+                .fold(Span::ZERO, |sum, fault| sum + fault.duration.min(scenario.phases.faults)),
             settings: scenario.settings().len(),
         }
     }

@@ -2,6 +2,7 @@
 
 use models::time::{Instant, Span};
 use scenarios::Scenario;
+use scenarios::schedule::Planned;
 
 use super::Shrinker;
 use super::trial::Spent;
@@ -36,7 +37,7 @@ pub(super) fn forget_the_future(scenario: &Scenario, broken: &BrokenLaw) -> Vec<
 
 /// A shorter fault phase: up to the end of the last fault, or to the moment at which the law breaks.
 pub(super) fn horizon(scenario: &Scenario, broken: &BrokenLaw) -> Vec<Scenario> {
-    let last = scenario.faults.iter().map(|fault| fault.end()).max().unwrap_or(Span::ZERO);
+    let last = scenario.faults.iter().map(Planned::last_event).max().unwrap_or(Span::ZERO);
     let start = Instant::ZERO + scenario.phases.warm_up;
     let breaks = if broken.at > start { broken.at - start } else { Span::ZERO };
     let now = scenario.phases.faults;
@@ -64,7 +65,7 @@ pub(super) fn earlier(scenario: &Scenario) -> Vec<Scenario> {
                 forms.push(form);
             }
         }
-        previous = [fault.at, fault.end()];
+        previous = [fault.at, fault.last_event()];
     }
     forms
 }
@@ -76,7 +77,7 @@ pub(super) fn rounder(scenario: &Scenario) -> Vec<Scenario> {
         let mut add = |at: Span, duration: Span| {
             let mut form = scenario.clone();
             (form.faults[index].at, form.faults[index].duration) = (at, duration);
-            form.phases.faults = form.phases.faults.max(up(at + duration, SECOND));
+            form.phases.faults = form.phases.faults.max(up(form.faults[index].last_event(), SECOND));
             // In a file faults may stand in any order; in a small one they stand in that of their beginnings.
             form.faults.sort_by_key(|fault| fault.at);
             forms.push(form);
@@ -85,7 +86,7 @@ pub(super) fn rounder(scenario: &Scenario) -> Vec<Scenario> {
         for at in round(fault.at) {
             add(at, fault.duration);
         }
-        if !is_short_to_write(fault.duration) {
+        if !fault.is_permanent() && !is_short_to_write(fault.duration) {
             for duration in round(fault.duration).into_iter().filter(|duration| *duration > Span::ZERO) {
                 add(fault.at, duration);
             }
@@ -129,7 +130,8 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
     /// Makes each fault as short as the law lets it be, by a search over round durations.
     pub(super) fn durations(&mut self) -> Result<(), Spent> {
         for index in 0..self.current().faults.len() {
-            let mut rungs = ladder(self.current().faults[index].duration);
+            let (fault, phase) = (&self.current().faults[index], self.current().phases.faults);
+            let mut rungs = ladder(if fault.is_permanent() { phase - fault.at } else { fault.duration });
             while !rungs.is_empty() {
                 // Two probes at a time, the shorter one first: they can be run side by side.
                 let probes = [rungs.len() / 3, rungs.len() * 2 / 3];

@@ -67,6 +67,16 @@ pub struct Meter {
     /// Kept only where losses are bounded.
     losses: Option<Losses>,
     checks: Checks,
+    survivors: Vec<(Gauge, OfSurvivors)>,
+}
+
+/// Correction of a gauge for the processes that permanent faults have removed.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum OfSurvivors {
+    /// Value of the gauge among the surviving processes.
+    Value(u64),
+    /// Number of lost processes that the gauge would otherwise count.
+    Lost(u64),
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -107,7 +117,13 @@ impl Meter {
             store_at_start: StoreSummary::default(),
             early: Early::default(),
             waiting: Waiting::default(),
+            survivors: Vec::new(),
         }
+    }
+
+    /// Lets an `at_end` expectation that was written for the whole cluster pass if the surviving part meets it.
+    pub(super) fn set_survivors(&mut self, survivors: Vec<(Gauge, OfSurvivors)>) {
+        self.survivors = survivors;
     }
 
     /// Takes an observation, after the judge has.
@@ -162,7 +178,13 @@ impl Meter {
         }
         for (gauge, bound) in &self.expect.at_end {
             let value = self.gauge(*gauge, controllers, store);
-            all.push(met("at_end", &self.name(*gauge), *bound, gauge.unit(), value, "at the end"));
+            let corrected = self.survivors.iter().find(|(of, _)| of == gauge).map(|(_, survivors)| match *survivors {
+                OfSurvivors::Value(value) => (value, "at the end, among the survivors".to_owned()),
+                OfSurvivors::Lost(lost) => (value + lost, format!("at the end, including {lost} permanently lost")),
+            });
+            let corrected = corrected.filter(|(corrected, _)| !bound.holds(value) && bound.holds(*corrected));
+            let (value, when) = corrected.unwrap_or_else(|| (value, "at the end".to_owned()));
+            all.push(met("at_end", &self.name(*gauge), *bound, gauge.unit(), value, &when));
         }
         for (total, bound) in &self.expect.totals {
             let value = self.total(*total, store, recovery, service);

@@ -3,20 +3,23 @@
 use std::collections::BTreeMap;
 
 use models::defect::Defects;
-use models::id::{BrokerId, Group, Topic, TopicPartition};
+use models::id::{BrokerId, Group, ProcessId, Topic, TopicPartition};
 use models::kafka::config::{Acks, ConsumerConfig, ProducerConfig};
 use models::laws::{
-    Coverage, Facts, GroupFacts, Judge, LawReport, Outcome, PartitionFacts, ProcessFacts, ProcessKind as Kind,
-    ServiceLevels, Sight, Unmet, Violation,
+    Coverage, Damage, Facts, GroupFacts, Judge, LawReport, Outcome, PartitionFacts, ProcessFacts, ProcessKind as Kind,
+    ServiceLevels, Sight, StoreSummary, Unmet, Violation,
 };
 use models::observation::{Observation, Observed};
 use models::time::{Instant, Span};
 use scenarios::Scenario;
 use scenarios::cluster::Broker;
 use scenarios::deployment::{Deployment, Process, ProcessKind};
+use scenarios::expect::Gauge;
 use scenarios::mirror::Mirror;
+use scenarios::schedule::Schedule;
 
-use crate::verdict::expectations::{Met, Meter};
+use crate::verdict::expectations::{Met, Meter, OfSurvivors};
+use crate::verdict::permanent::{self, PermanentFaults};
 use crate::verdict::recovery::{Recovery, Watch};
 
 /// Laws, expectations, and the little that the run itself has to know.
@@ -33,6 +36,9 @@ pub struct Jury {
     held_since: Option<Instant>,
     /// Offset after the last acknowledged record.
     acknowledged: BTreeMap<TopicPartition, u64>,
+    permanent: PermanentFaults,
+    /// Each broker with the ZooKeeper servers that it can connect to.
+    connect_strings: Vec<(ProcessId, Vec<ProcessId>)>,
 }
 
 /// What laws and expectations came to.
@@ -49,7 +55,7 @@ pub struct Judgement {
     /// The sum of ActiveControllerCount at the end.
     pub controllers_at_end: usize,
     /// From the end of the last fault until all liveness laws held, and went on holding; `None` if they never did. Zero where
-    /// there was no fault.
+    /// there was no fault. A permanent fault counts from its beginning, and only surviving processes have to recover.
     pub recovery: Option<Span>,
     /// The same with its particulars.
     pub recovered: Recovery,
@@ -105,7 +111,51 @@ impl Jury {
             quiet: None,
             held_since: None,
             acknowledged: BTreeMap::new(),
+            permanent: PermanentFaults::new(deployment, |process| process.cluster == deployment.cluster),
+            connect_strings: permanent::connect_strings(scenario, deployment),
         }
+    }
+
+    /// Registers the permanent faults of `schedule`. Call it before the first of them begins.
+    pub fn set_schedule(&mut self, schedule: &Schedule) {
+        self.permanent.set_schedule(schedule);
+    }
+
+    /// Returns whether a permanent fault has stopped `process`, or partitioned it from the majority of the voters.
+    pub fn is_lost(&self, process: ProcessId) -> bool {
+        self.judge.is_lost(process)
+    }
+
+    fn on_permanent_fault(&mut self, now: Instant, damage: Option<Damage>) {
+        self.judge.fault_is_permanent(now);
+        if let Some(damage) = damage {
+            self.judge.add_damage(now, damage);
+        }
+        let is_orphan = |(broker, servers): &(ProcessId, Vec<ProcessId>)| {
+            !self.is_lost(*broker) && servers.iter().all(|server| self.is_lost(*server))
+        };
+        if self.connect_strings.iter().any(is_orphan) {
+            self.judge.add_damage(now, Damage::Degraded);
+        }
+        self.recovery.fault_is_permanent(now, self.judge.detection_deadline());
+    }
+
+    /// Returns the value of each gauge as if the lost processes had never been expected; empty if none is lost.
+    fn gauges_of_survivors(&self, store: &StoreSummary) -> Vec<(Gauge, OfSurvivors)> {
+        let processes = (0..).map(ProcessId).zip(&self.judge.facts().processes);
+        let lost: Vec<Kind> = processes.filter(|(id, _)| self.is_lost(*id)).map(|(_, process)| process.kind).collect();
+        if lost.is_empty() {
+            return Vec::new();
+        }
+        let brokers = lost.iter().filter(|kind| matches!(kind, Kind::Broker(_))).count() as u64;
+        let servers = lost.iter().filter(|kind| matches!(kind, Kind::ZooKeeper(_))).count() as u64;
+        let under_replicated = store.under_replicated.min(self.judge.under_replicated_survivors() as u64);
+        vec![
+            (Gauge::Controllers, OfSurvivors::Value(self.judge.surviving_controllers() as u64)),
+            (Gauge::UnderReplicated, OfSurvivors::Value(under_replicated)),
+            (Gauge::Brokers, OfSurvivors::Lost(brokers)),
+            (Gauge::ZooKeeperServing, OfSurvivors::Lost(servers)),
+        ]
     }
 
     /// Takes an observation.
@@ -114,8 +164,13 @@ impl Jury {
         if self.recovery.observe(&seen.what, seen.at) {
             self.look_for_recovery(seen.at);
         }
+        if let Some((fault, scope)) = self.permanent.begun(&seen.what) {
+            self.on_permanent_fault(seen.at, self.permanent.damage(fault, scope));
+        }
         self.meter.observe(seen, self.judge.controller_count().sum(), self.judge.store_summary());
-        if let Observation::SendOk { partition, offset: Some(offset), .. } = seen.what {
+        if let Observation::SendOk { partition, offset: Some(offset), .. } = seen.what
+            && !self.is_lost(seen.process)
+        {
             let end = self.acknowledged.entry(partition).or_default();
             *end = (*end).max(offset + 1);
         }
@@ -158,11 +213,14 @@ impl Jury {
         self.recovery.look(now, &unmet);
         if unmet.is_empty() {
             let since = *self.held_since.get_or_insert(now);
-            if now - since >= self.hold {
+            if now - since >= self.hold && now >= self.judge.detection_deadline() {
                 return true;
             }
         } else {
             self.held_since = None;
+            if self.judge.is_beyond_recovery(now, &unmet) {
+                return true;
+            }
         }
         let by_laws = self.judge.deadline().unwrap_or(Instant::MAX);
         let deadline = self.limit.map_or(by_laws, |limit| (quiet + limit).min(by_laws));
@@ -186,11 +244,12 @@ impl Jury {
     }
 
     /// What it all came to. `ended_early` if the run broke off, so that nothing can be said of what would have come.
-    pub fn finish(self, now: Instant, ended_early: bool) -> Judgement {
+    pub fn finish(mut self, now: Instant, ended_early: bool) -> Judgement {
         let recovered = self.recovery.finish(!ended_early);
         let (whole, _) = self.judge.controller_count().times(now);
         let controllers = self.judge.controller_count().sum();
         let store = *self.judge.store_summary();
+        self.meter.set_survivors(self.gauges_of_survivors(&store));
         let coverage = self.judge.coverage();
         let service = self.judge.service_levels(now);
         let reports = if ended_early { self.judge.break_off(now) } else { self.judge.finish(now) };

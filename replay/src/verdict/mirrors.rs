@@ -7,6 +7,9 @@ use models::time::{Instant, Span};
 use scenarios::Scenario;
 use scenarios::deployment::{Deployment, Process, ProcessKind};
 use scenarios::mirror::Mirror;
+use scenarios::schedule::Schedule;
+
+use super::permanent::PermanentFaults;
 
 /// What asking coordinators and writing a checkpoint may take.
 const UNDER_WAY: Span = Span::from_secs(10);
@@ -33,6 +36,7 @@ pub struct MirrorJury {
     judge: MirrorJudge,
     limit: Option<Span>,
     quiet: Option<Instant>,
+    permanent: PermanentFaults,
 }
 
 /// What became of a mirror.
@@ -79,6 +83,9 @@ impl MirrorJury {
                 judge: MirrorJudge::new(facts),
                 limit: scenario.phases.quiet_limit,
                 quiet: None,
+                permanent: PermanentFaults::new(deployment, |process| {
+                    [mirror.from, mirror.to].contains(&process.cluster)
+                }),
             }
         };
         scenario.mirrors.iter().enumerate().map(jury).collect()
@@ -89,8 +96,16 @@ impl MirrorJury {
         self.target
     }
 
+    /// Registers the permanent faults of `schedule`. Call it before the first of them begins.
+    pub fn set_schedule(&mut self, schedule: &Schedule) {
+        self.permanent.set_schedule(schedule);
+    }
+
     /// Takes an observation.
     pub fn observe(&mut self, seen: &Observed) {
+        if self.permanent.begun(&seen.what).and_then(|(fault, scope)| self.permanent.damage(fault, scope)).is_some() {
+            self.judge.on_permanent_fault();
+        }
         let ProcessId(process) = seen.process;
         match self.parts.get(usize::from(process)) {
             Some(Part::Source) => self.judge.observe_source(seen),

@@ -7,6 +7,7 @@ pub mod expectations;
 pub mod judge;
 pub mod losses;
 pub mod mirrors;
+mod permanent;
 pub mod recovery;
 pub mod sends;
 pub mod together;

@@ -21,6 +21,8 @@ pub struct Watch {
     healed: Option<Instant>,
     held_since: Option<Instant>,
     is_over: bool,
+    /// Time before which a permanent fault may still be undetected, so that recovery is not final.
+    not_before: Instant,
     /// Liveness laws that did not hold after the heal, with the moment from which on they did.
     back: BTreeMap<Law, Option<Instant>>,
 }
@@ -28,7 +30,8 @@ pub struct Watch {
 /// What came of it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Recovery {
-    /// When the last fault ended; `None` if there was none, or if it never ended.
+    /// Time of the last fault event: the end of a temporary fault or the beginning of a permanent one. `None` if there was
+    /// no fault, or if the run ended during a temporary one.
     pub healed: Option<Instant>,
     /// From then until every liveness law held; `None` if they did not hold for long enough to be sure. Zero without faults.
     pub took: Option<Span>,
@@ -46,6 +49,7 @@ impl Watch {
             healed: None,
             held_since: None,
             is_over: false,
+            not_before: Instant::ZERO,
             back: BTreeMap::new(),
         }
     }
@@ -54,7 +58,12 @@ impl Watch {
     pub fn observe(&mut self, what: &Observation, at: Instant) -> bool {
         match what {
             Observation::FaultBegin { .. } => {
-                *self = Self { active: self.active + 1, any_fault: true, ..Self::new(self.hold) };
+                *self = Self {
+                    active: self.active + 1,
+                    any_fault: true,
+                    not_before: self.not_before,
+                    ..Self::new(self.hold)
+                };
             }
             Observation::FaultEnd { .. } => {
                 self.active = self.active.saturating_sub(1);
@@ -64,6 +73,13 @@ impl Watch {
             _ => {}
         }
         false
+    }
+
+    /// Marks the fault that just began as permanent: recovery counts from `at`, and is not final before `detected_by`.
+    pub fn fault_is_permanent(&mut self, at: Instant, detected_by: Instant) {
+        self.active = self.active.saturating_sub(1);
+        self.healed = (self.active == 0).then_some(at);
+        self.not_before = detected_by;
     }
 
     /// Somebody intervenes: recovery begins anew.
@@ -94,7 +110,7 @@ impl Watch {
         }
         self.back.extend(unmet.iter().map(|wait| (wait.law, None)));
         if unmet.is_empty() {
-            self.is_over = now - *self.held_since.get_or_insert(now) >= self.hold;
+            self.is_over = now - *self.held_since.get_or_insert(now) >= self.hold && now >= self.not_before;
         } else {
             self.held_since = None;
         }

@@ -5,6 +5,7 @@ use serde_json::{Value as Json, json};
 use super::values::{choice, fields, list, object, span, text, whole};
 use crate::choice::Shape;
 use crate::fault::{Hits, Kind, Length, named};
+use crate::units::PERMANENT;
 
 /// All forms of an entry.
 pub(super) fn entry() -> Json {
@@ -17,7 +18,7 @@ fn form(kind: &'static Kind) -> Json {
         ("fault", choice([kind.word].into_iter().chain(kind.aliases.iter().copied()))),
         ("at", span()),
         ("after", json!({"anyOf": [text("The `id` of a fault further up"), after]})),
-        ("for", span()),
+        ("for", if kind.length == Length::Free { span() } else { json!({"anyOf": [span(), choice([PERMANENT])]}) }),
         ("id", text("A name, for the schedule and for `after`")),
         ("cluster", text("Whose, where there are several clusters")),
     ];

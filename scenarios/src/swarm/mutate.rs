@@ -99,7 +99,8 @@ fn apply(change: Change, faults: &mut Vec<Planned>, material: Material<'_>, rand
             let index = chosen(random);
             let fault = &mut faults[index];
             // From a quarter to four times as long.
-            fault.duration = fault.duration.scaled(random.log_uniform(16, 256), 64);
+            let duration = if fault.is_permanent() { phase } else { fault.duration };
+            fault.duration = duration.scaled(random.log_uniform(16, 256), 64);
         }
         Change::Retarget => {
             let index = chosen(random);
@@ -240,6 +241,10 @@ fn retarget(fault: &Fault, scenario: &Scenario, random: &mut Random) -> Fault {
 /// Within the phase, in whole milliseconds, and with parts that are no longer than the whole.
 fn fit(planned: &mut Planned, phase: Span) {
     let whole = |span: Span| Span::from_ms(span.as_ms());
+    if planned.is_permanent() {
+        planned.at = whole(planned.at).min(phase);
+        return;
+    }
     planned.duration = whole(planned.duration).max(Span::from_ms(1)).min(phase);
     planned.at = whole(planned.at).min(phase - planned.duration);
     let longest = planned.duration;

@@ -2,6 +2,7 @@
 
 use clap::Args;
 use models::time::Span;
+use scenarios::units::parse_duration;
 use scenarios::{Scenario, nearest, wan};
 
 use super::Failure;
@@ -10,8 +11,8 @@ use super::changes::length;
 /// A cut of the WAN.
 #[derive(Clone, Debug, Default, Args)]
 pub struct CutArgs {
-    /// Cut the WAN for this long, e.g. `40s`, and let nothing else go wrong: no site reaches another one, from 10 s after the
-    /// start-up on. It takes the place of the scenario's own faults.
+    /// Partition the network between all sites for this long, e.g. `40s` or `forever`, starting 10 s after the warm-up.
+    /// Replaces the scenario's own faults.
     #[arg(long, value_name = "SPAN")]
     pub cut: Option<String>,
     /// Cut only this site off; the others still reach one another.
@@ -26,9 +27,10 @@ impl CutArgs {
     /// The length is none, there is no such site, or there is nothing between sites to be cut.
     pub(super) fn apply(&self, scenario: Scenario) -> Result<Scenario, Failure> {
         let Some(text) = &self.cut else { return Ok(scenario) };
-        let length = length(text)
-            .filter(|span| *span > Span::ZERO)
-            .ok_or_else(|| Failure::Input(format!("--cut {text}: expected a number with a unit, such as 40s or 5m")))?;
+        let length =
+            parse_duration(text).or_else(|| length(text)).filter(|span| *span > Span::ZERO).ok_or_else(|| {
+                Failure::Input(format!("--cut {text}: expected a number with a unit, such as 40s or 5m, or `forever`"))
+            })?;
         let topology = &scenario.topology;
         let site = self.cut_site.as_ref().map(|name| {
             topology.site(name).ok_or_else(|| {

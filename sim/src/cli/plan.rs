@@ -67,7 +67,7 @@ pub(super) fn check_memory(scenario: &Scenario, runs: u64, jobs: usize) -> Resul
 fn duration(scenario: &Scenario, text: &str) -> Result<Span, Failure> {
     let bad = |why: String| Failure::Input(format!("--duration {text}: {why}"));
     let span = length(text).ok_or_else(|| bad(format!("expected {}", expected_span(text))))?;
-    let least = scenario.faults.iter().map(Planned::end).max().unwrap_or(Span::ZERO);
+    let least = scenario.faults.iter().map(Planned::last_event).max().unwrap_or(Span::ZERO);
     match span {
         Span::ZERO => Err(bad("a fault phase has some length, such as 120s".to_owned())),
         _ if span < least => {

@@ -388,7 +388,7 @@ impl Told<'_> {
         }
         out.push_str("\nfaults\n");
         for fault in &shrunk.case.scenario.faults {
-            let (at, duration) = (show_span(fault.at), show_span(fault.duration));
+            let (at, duration) = (show_span(fault.at), scenarios::units::show_duration(fault.duration));
             let _ = writeln!(out, "  at {at:>8} for {duration:>8}  {}", fault.fault.text(&shrunk.case.scenario));
         }
         let broken = &shrunk.broken;

@@ -59,7 +59,7 @@ fn causes(page: &Page, run: &Run, begin: Instant) -> Vec<Cause> {
 /// messages.
 fn moments(plan: &Plan, page: &Page) -> Vec<Instant> {
     let start = Instant::ZERO + plan.scenario.phases.warm_up;
-    let faults = plan.schedule.faults.iter().flat_map(|timed| [start + timed.at, start + timed.end()]);
+    let faults = plan.schedule.faults.iter().flat_map(|timed| [start + timed.at, start + timed.last_event()]);
     let breach = page.broken.first().map(|breach| breach.at).or_else(|| page.causes.last().map(|cause| cause.to));
     let breach = breach.map(|at| start + Span::from_ms((at.max(0.0) * 1_000.0) as u64));
     faults.chain(breach).collect()

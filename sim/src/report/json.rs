@@ -65,7 +65,10 @@ impl<W: Write> JsonLines<W> {
         let faults: Vec<_> = schedule
             .faults
             .iter()
-            .map(|f| json!({"fault": f.id, "at_ns": f.at, "for_ns": f.duration, "text": f.text(scenario)}))
+            .map(|f| {
+                let duration = (!f.is_permanent()).then_some(f.duration);
+                json!({"fault": f.id, "at_ns": f.at, "for_ns": duration, "text": f.text(scenario)})
+            })
             .collect();
         self.line(&json!({
             "type": "run",

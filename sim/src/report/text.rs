@@ -50,7 +50,11 @@ pub fn header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> String 
 /// A fault of the schedule: `f0 at +10.000 for 40.000 s: cut london <-> frankfurt`.
 pub fn fault(timed: &Timed, scenario: &Scenario) -> String {
     let at = moment(Instant::ZERO + timed.at, Instant::ZERO);
-    let lasts = if timed.duration == Span::ZERO { String::new() } else { format!(" for {}", timed.duration) };
+    let lasts = match timed.duration {
+        Span::ZERO => String::new(),
+        _ if timed.is_permanent() => ", permanent".to_owned(),
+        duration => format!(" for {duration}"),
+    };
     format!("{} at {at}{lasts}: {}", timed.id, timed.text(scenario))
 }
 

@@ -42,7 +42,11 @@ impl Consume {
     /// What is waited for, since when.
     pub(super) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
         let (since, targets) = self.targets.as_ref()?;
-        self.read.iter().find_map(|(group, read)| {
+        let is_lost = |group| {
+            let members = views.roster.facts.group(group).map_or(&[][..], |facts| &facts.members);
+            !members.is_empty() && members.iter().all(|member| views.roster.is_lost(*member))
+        };
+        self.read.iter().filter(|(group, _)| !is_lost(group)).find_map(|(group, read)| {
             let partition = (0..targets.len()).find(|partition| read[*partition] < targets[*partition])?;
             let (name, to, end) = (views.roster.name(partition), read[partition], targets[partition]);
             Some((*since, format!("group {group} has read {name} to offset {to} and waits for {end}")))

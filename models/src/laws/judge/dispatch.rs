@@ -49,9 +49,12 @@ impl Judge {
             }
             Observation::SendOk { partition, value, offset, acks, .. } => {
                 if let Some(partition) = self.seen.roster.partition(*partition) {
-                    self.produce.on_ack(process, partition, at);
                     self.service.on_ack(partition, at);
-                    self.groups.on_ack(partition, offset.map_or(0, |offset| offset + 1));
+                    // A stale leader on the lost side of a partition keeps acknowledging acks=1 writes.
+                    if !self.is_lost(process) {
+                        self.produce.on_ack(process, partition, at);
+                        self.groups.on_ack(partition, offset.map_or(0, |offset| offset + 1));
+                    }
                     let ack = Ack { at, by: process, offset: *offset, acks: *acks };
                     let fate = self.records[partition].on_ack(*value, ack);
                     realtime::on_ack(partition, fate, ack, self.seen.views(at, process), &mut self.ledger);
@@ -109,7 +112,7 @@ impl Judge {
                     }
                 }
             }
-            Observation::EndOffset { .. } if self.groups.group_of(process).is_some() => {}
+            Observation::EndOffset { .. } if self.groups.group_of(process).is_some() || self.is_lost(process) => {}
             Observation::EndOffset { partition, offset } => {
                 if let Some(partition) = self.seen.roster.partition(*partition) {
                     self.records[partition].end = Some((*offset, at));
@@ -406,7 +409,12 @@ impl Judge {
                 self.deadline.fault_begins(at);
             }
             Observation::FaultEnd { .. } => self.deadline.fault_ends(at),
-            Observation::Up => self.seen.processes.on_up(process, observed.incarnation, at),
+            Observation::Up => {
+                self.seen.processes.on_up(process, observed.incarnation, at);
+                if self.permanent.as_mut().is_some_and(|permanent| permanent.survivors.on_up(process)) {
+                    self.assess_survivors(at);
+                }
+            }
             Observation::Down { lossy, cause } => {
                 if at >= self.seen.roster.facts.start {
                     self.coverage.on_observation(&observed.what);

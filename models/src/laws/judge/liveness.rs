@@ -1,6 +1,7 @@
 //! What has to hold when the faults are over: waits while it does not, breaches at the deadline.
 
 use crate::kafka::config::Acks;
+use crate::laws::facts::ProcessKind;
 use crate::laws::judge::{Judge, OBSERVER};
 use crate::laws::ledger::{Law, Ledger, Unmet};
 use crate::laws::metadata::isr_changes;
@@ -18,6 +19,7 @@ impl Judge {
     /// The last fault is over.
     pub fn quiet_begins(&mut self, now: Instant) {
         self.deadline.quiet_begins(now);
+        self.assess_survivors(now);
         self.count.quiet_begins(now);
         self.groups.quiet_begins(now);
         let views = self.seen.views(now, OBSERVER);
@@ -66,6 +68,8 @@ impl Judge {
             ledger.not_judged(Law::Produce, "nobody answers writes with acks=0");
         } else if self.has_kafka() && self.seen.roster.facts.produce_interval.is_none() {
             ledger.not_judged(Law::Produce, "nobody writes");
+        } else if self.seen.roster.are_all_lost(ProcessKind::Producer) {
+            ledger.not_judged(Law::Produce, "no producer survived the permanent faults");
         }
         for Unmet { law, what, since } in unmet(waits) {
             ledger.waited(law, now - since.max(quiet));

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use self::permanent::Permanent;
 use self::zookeeper::ZooKeeperLaws;
 use crate::id::ProcessId;
 use crate::laws::clients::consume_count::ConsumeCount;
@@ -84,12 +85,14 @@ pub struct Judge {
     groups: GroupLaws,
     zookeeper: ZooKeeperLaws,
     quorum: QuorumLaws,
+    permanent: Option<Permanent>,
     /// Taken and given back at each use, to save allocations.
     events: Vec<StoreEvent>,
 }
 
 mod dispatch;
 mod liveness;
+mod permanent;
 mod quorum;
 mod replicas;
 mod zookeeper;
@@ -131,6 +134,7 @@ impl Judge {
             groups: GroupLaws::new(&roster),
             zookeeper: ZooKeeperLaws::new(servers),
             quorum: QuorumLaws::default(),
+            permanent: None,
             events: Vec::new(),
             seen: Seen::new(roster),
         }
@@ -208,6 +212,7 @@ impl Judge {
 
     fn reports(&self, now: Instant, is_early: bool) -> Vec<LawReport> {
         let mut ledger = self.ledger.clone();
+        ledger.set_waiver(self.waiver(now));
         let views = self.seen.views(now, OBSERVER);
         self.hw_in_log.clone().after_step(views, &mut ledger);
         let mut read_to_end = false;

@@ -71,7 +71,10 @@ pub(in crate::laws) fn on_change(partition: usize, first: bool, views: Views<'_>
 /// The oldest change that is under way since before the faults ended, or for much longer than an answer takes.
 pub(in crate::laws) fn oldest(quiet: Option<Instant>, views: Views<'_>) -> Option<(Instant, String)> {
     let under_way = (0..views.roster.facts.partitions.len()).flat_map(|partition| {
-        let of = views.leaders.reigning(partition);
+        let of = views
+            .leaders
+            .reigning(partition)
+            .filter(move |(broker, _)| !views.roster.is_lost(views.roster.brokers[*broker].1));
         of.filter_map(move |(broker, reign)| Some((reign.changing_since?, broker, partition)))
     });
     let is_late = |since: Instant| Some(since) < quiet || views.at - since > PATIENCE;

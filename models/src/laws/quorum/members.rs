@@ -23,6 +23,11 @@ impl Members {
         self.voters.is_some()
     }
 
+    /// Returns whether the controller `node` currently votes. In a static quorum all controllers do.
+    pub(super) fn is_voter(&self, node: BrokerId) -> bool {
+        self.voters.as_ref().is_none_or(|voters| voters.of(node).is_some())
+    }
+
     /// These vote from now on. Who joins does so with the disk that it has.
     pub(super) fn on_voters(&mut self, voters: &Voters) {
         let stays = |node: &BrokerId| self.voters.as_ref().is_some_and(|known| known.of(*node) == voters.of(*node));

@@ -57,6 +57,11 @@ impl QuorumLaws {
         self.members.on_change(change, end);
     }
 
+    /// Returns whether the controller `node` currently votes.
+    pub(super) fn is_voter(&self, node: BrokerId) -> bool {
+        self.members.is_voter(node)
+    }
+
     /// Whether too few voters have their disks for anybody ever to lead again.
     pub(super) fn is_lost(&self) -> bool {
         self.members.is_lost()

@@ -34,7 +34,7 @@ pub(in crate::laws) fn is_churn(
 pub(in crate::laws) fn on_unregistered(broker: usize, calm: Instant, views: Views<'_>, ledger: &mut Ledger) {
     let (id, process) = views.roster.brokers[broker];
     ledger.judged(Law::NoSpuriousFencing, 1);
-    if views.processes.is_up(process) && views.processes.up_since(process) < calm {
+    if views.processes.is_up(process) && !views.roster.is_lost(process) && views.processes.up_since(process) < calm {
         ledger.breach(Law::NoSpuriousFencing, None, views.at, process, || {
             let (calm, up) = (views.moment(calm), views.moment(views.processes.up_since(process)));
             let what = format!("broker {id} lost its registration, although nothing has disturbed it since {calm}");

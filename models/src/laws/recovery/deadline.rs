@@ -12,6 +12,8 @@ pub(in crate::laws) struct Deadline {
     quiet: Option<Instant>,
     /// When the last fault ended that is over.
     ended: Option<Instant>,
+    /// Start of the last permanent fault.
+    permanent: Option<Instant>,
 }
 
 impl Deadline {
@@ -28,6 +30,26 @@ impl Deadline {
         }
         self.active = self.active.saturating_sub(1);
         self.ended = Some(at);
+    }
+
+    /// Treats the fault that just began as a completed event. Connections to lost peers back off as in the longest outage.
+    pub(in crate::laws) fn fault_is_permanent(&mut self, at: Instant) {
+        self.fault_ends(at);
+        self.longest = self.longest.max(LONGEST_RETRANSMISSION);
+        self.permanent = Some(at);
+    }
+
+    /// Returns the time by which sessions have expired and ISRs have shrunk after the last permanent fault.
+    pub(in crate::laws) fn detection(&self, facts: &Facts) -> Instant {
+        // Leaders check for lagging followers every `replica.lag.time.max.ms` / 2.
+        let isr = facts.replica_lag.scaled(3, 2);
+        let session = facts.tick * u64::from(facts.sync_limit + 1) + facts.session_timeout;
+        self.permanent.map_or(Instant::ZERO, |at| at + isr.max(session) + SESSION_CREATION)
+    }
+
+    /// Returns whether the quiet phase has lasted long enough for elections and ISR changes, after a permanent fault.
+    pub(in crate::laws) fn is_failover_overdue(&self, facts: &Facts, now: Instant) -> bool {
+        self.permanent.is_some() && self.quiet.is_some_and(|quiet| now > quiet + failover(facts))
     }
 
     pub(in crate::laws) fn quiet_begins(&mut self, at: Instant) {
@@ -58,12 +80,17 @@ impl Deadline {
 /// `B = B_link + B_zk + B_session + B_link + B_isr`, plus `B_group` where there are groups, after an outage of `outage`.
 fn bound(facts: &Facts, outage: Span) -> Span {
     let link = outage.min(LONGEST_RETRANSMISSION) + RECONNECT_BACKOFF;
+    // A member may find its coordinator gone only when its request times out, and the rebalance then waits for everybody.
+    let group = facts.groups.iter().map(|group| group.session_timeout + group.rebalance_timeout).max();
+    link + failover(facts) + link + group.map_or(Span::ZERO, |group| group + JOIN_LAPSE)
+}
+
+/// `B_zk + B_session + B_isr`.
+fn failover(facts: &Facts) -> Span {
     let zk = ELECTION_SETTLES + LONGEST_NOTIFICATION + facts.tick * u64::from(facts.init_limit);
     let session = facts.session_timeout + SESSION_CREATION;
     let isr = facts.replica_lag + FETCH_BACKOFF + BACKLOG;
-    // A member may find its coordinator gone only when its request times out, and the rebalance then waits for everybody.
-    let group = facts.groups.iter().map(|group| group.session_timeout + group.rebalance_timeout).max();
-    link + zk + session + link + isr + group.map_or(Span::ZERO, |group| group + JOIN_LAPSE)
+    zk + session + isr
 }
 
 const LONGEST_RETRANSMISSION: Span = Span::from_secs(120); // TCP_RTO_MAX: a stream notices a healed link no later.

@@ -9,5 +9,6 @@ pub(super) mod no_offline;
 pub(super) mod one_acting_leader;
 pub(super) mod one_controller;
 pub(super) mod produce;
+pub(super) mod survivors;
 pub(super) mod write_resolved;
 pub(super) mod zk_quorum;

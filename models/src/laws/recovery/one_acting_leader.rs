@@ -10,7 +10,9 @@ pub(in crate::laws) const SOURCE: &str = "own; Vanlightly/kafka-tlaplus";
 pub(in crate::laws) fn oldest(views: Views<'_>) -> Option<(Instant, String)> {
     let several = (0..views.roster.facts.partitions.len()).filter_map(|partition| {
         let newest = views.leaders.reigning(partition).max_by_key(|(_, reign)| reign.epoch)?;
-        let (older, _) = views.leaders.reigning(partition).find(|(broker, _)| *broker != newest.0)?;
+        let survives = |broker: usize| !views.roster.is_lost(views.roster.brokers[broker].1);
+        let (older, _) =
+            views.leaders.reigning(partition).find(|(broker, _)| *broker != newest.0 && survives(*broker))?;
         Some((newest.1.since, partition, older))
     });
     let (since, partition, older) = several.min()?;

@@ -92,8 +92,13 @@ impl OneController {
         Some((self.unmet_since.unwrap_or(views.at), what))
     }
 
+    /// Returns the active controllers that no permanent fault has removed.
+    pub(in crate::laws) fn surviving(&self, views: Views<'_>) -> Vec<ProcessId> {
+        self.active.iter().copied().filter(|process| !views.roster.is_lost(*process)).collect()
+    }
+
     fn wait(&self, views: Views<'_>) -> Option<Wait> {
-        match self.active[..] {
+        match self.surviving(views)[..] {
             [] => Some(Wait::Nobody),
             [process] => {
                 let id = views.roster.node(process);

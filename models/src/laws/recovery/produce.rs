@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 
 use crate::id::ProcessId;
+use crate::laws::facts::ProcessKind;
 use crate::laws::views::Views;
 use crate::time::Instant;
 
@@ -52,6 +53,9 @@ impl Produce {
     /// What is waited for, since when: the last acknowledgement.
     pub(in crate::laws) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
         let patience = views.roster.facts.produce_interval? * INTERVALS;
+        if views.roster.are_all_lost(ProcessKind::Producer) {
+            return None;
+        }
         let now = self.stopped.map_or(views.at, |stopped| stopped.min(views.at));
         let is_late = |last: Instant| last + patience < now;
         let late = self.acknowledged.iter().map(|last| last.unwrap_or(Instant::ZERO)).enumerate();
@@ -61,7 +65,8 @@ impl Produce {
             .filter(|(partition, last)| is_late(*last) && probed(partition))
             .map(|(partition, last)| (last, partition));
         let shut_out = self.shut_out.iter().filter_map(|((producer, partition), since)| {
-            let since = since.filter(|since| is_late(*since) && probed(partition))?;
+            let since =
+                since.filter(|since| is_late(*since) && probed(partition) && !views.roster.is_lost(*producer))?;
             Some((since, *partition, views.roster.process_name(*producer)))
         });
         let waits = late.min().map(|(since, partition)| (since, partition, "producers wait".to_owned()));

@@ -12,7 +12,8 @@ pub(in crate::laws) fn finish(partition: usize, records: &Records, views: Views<
     let patience = views.roster.facts.delivery;
     for (id, value) in records.sent() {
         let Some((process, life)) = value.sender else { continue };
-        let lives = views.processes.is_up(process) && views.processes.life(process) == life;
+        let lives =
+            views.processes.is_up(process) && views.processes.life(process) == life && !views.roster.is_lost(process);
         if value.resolved.is_none() && (!lives || views.at - value.sent_at <= patience) {
             continue;
         }

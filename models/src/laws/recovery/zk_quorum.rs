@@ -1,6 +1,7 @@
 //! L-ZK-QUORUM: one ZooKeeper leader serves, every server that should run follows it and serves, and a write has succeeded
 //! since the faults ended.
 
+use crate::laws::facts::ProcessKind;
 use crate::laws::views::Views;
 use crate::laws::words;
 use crate::observation::ZkRole;
@@ -62,7 +63,13 @@ impl ZkQuorum {
         let waiting = (0..servers.len()).filter(|server| views.roster.wanted(servers[*server].1));
         let oldest = waiting.filter_map(|server| Some((self.unmet_since[server]?, server))).min();
         let Some((since, server)) = oldest else {
-            return self.write_since.map(|since| (since, "clients wait for a write to ZooKeeper".to_owned()));
+            let leads = |server: &usize| self.roles[*server].0 == ZkRole::Leading;
+            let mut leaders = (0..servers.len()).filter(leads).map(|server| servers[server].1);
+            if !views.roster.lost.is_empty() && leaders.all(|leader| views.roster.is_lost(leader)) {
+                return Some((views.at, "no surviving ZooKeeper server is the leader".to_owned()));
+            }
+            let since = self.write_since.filter(|_| !views.roster.are_all_lost(ProcessKind::Session));
+            return since.map(|since| (since, "clients wait for a write to ZooKeeper".to_owned()));
         };
         let (sid, process) = servers[server];
         let (role, epoch) = self.roles[server];

@@ -145,6 +145,9 @@ fn moves(
     stage: &Stage<'_>,
     remarks: &mut Vec<String>,
 ) -> Result<Vec<(Vec<Holder>, String, Move)>, String> {
+    if timed.is_permanent() {
+        return Err("a fault on real hosts is always rolled back: replace `for: forever` with a duration".to_owned());
+    }
     let mut all = Vec::new();
     for cast in casts(&timed.fault, stage.deployment)? {
         let (scope, text) = scope::of(&timed.fault, stage.scenario, stage.deployment, &cast.roles);

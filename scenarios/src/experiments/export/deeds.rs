@@ -11,6 +11,7 @@ use crate::experiments::step::{NO_HOST, NO_PROCESS};
 use crate::fault::{Fault, HostSelector, Mode, Place, Ports, Route};
 use crate::scenario::Scenario;
 use crate::schedule::{Schedule, Timed};
+use crate::units::show_span;
 
 /// Commands take about so long to reach a host and to work there.
 const REACH: Span = Span::from_secs(1);
@@ -62,7 +63,15 @@ pub fn deeds(scenario: &Scenario, schedule: &Schedule) -> (Vec<Deed>, Vec<Note>)
     for (fault, timed) in schedule.faults.iter().enumerate() {
         let seen = scenario.seen_from(timed.cluster);
         let deployment = seen.deployment();
-        match of(timed, fault, &seen, &deployment) {
+        // An export always rolls back what it does, so a permanent fault lasts to the end of the fault phase.
+        let end = scenario.phases.faults.max(schedule.end()).max(timed.at + REACH);
+        let duration = if timed.is_permanent() { end - timed.at } else { timed.duration };
+        match of(&Timed { duration, ..timed.clone() }, fault, &seen, &deployment) {
+            Ok(of) if timed.is_permanent() => {
+                let why = format!("the fault is permanent, but the export rolls it back at {}", show_span(end));
+                notes.push(Note { fault, what: timed.text(scenario), why, missing: false });
+                deeds.extend(of);
+            }
             Ok(of) => deeds.extend(of),
             Err(why) => notes.push(Note { fault, what: timed.text(scenario), why, missing: true }),
         }

@@ -10,8 +10,8 @@ use super::targets::{self, any_of};
 use crate::choice::Choice;
 use crate::fault::{Fault, Hits, HostSelector, Kind, Length, ProcessSelector};
 use crate::nearest::hint;
-use crate::schedule::Planned;
-use crate::units::show_span;
+use crate::schedule::{FOREVER, Planned};
+use crate::units::{self, PERMANENT, show_span};
 
 /// The entries read so far.
 #[derive(Default)]
@@ -119,12 +119,14 @@ impl Targets<'_> {
             Hit::Each(faults) => faults.len() as u64,
             Hit::Chosen(_, count) => u64::from(*count),
         };
-        let (end, phase) = (at + duration + every * (count.max(1) - 1), self.scenario.phases.faults);
-        if end > phase {
-            let end = show_span(end);
-            item.error(format!("ends at {end}, after the fault phase of {} (`phases.faults`)", show_span(phase)));
+        let stagger = every * (count.max(1) - 1);
+        let (last, phase) = (planned.last_event() + stagger, self.scenario.phases.faults);
+        if last > phase {
+            let verb = if planned.is_permanent() { "begins" } else { "ends" };
+            let (last, phase) = (show_span(last), show_span(phase));
+            item.error(format!("{verb} at {last}, after the fault phase of {phase} (`phases.faults`)"));
         }
-        entries.ends.extend(planned.name.clone().map(|name| (name, end)));
+        entries.ends.extend(planned.name.clone().map(|name| (name, planned.end() + stagger)));
         match hits {
             Hit::One => entries.planned.push(planned),
             Hit::Each(faults) => {
@@ -230,21 +232,41 @@ fn read_beginning(fields: &mut Fields<'_>, entries: &Entries) -> Span {
         item.error(format!("no fault further up has the id `{id}`{hint}"));
         return Span::ZERO;
     };
+    if *end == FOREVER {
+        item.error(format!("the fault `{id}` is permanent, so nothing comes after it; use `at`"));
+        return Span::ZERO;
+    }
     *end + plus
 }
 
 /// `for`, or `restart_after` where that is what it means. `None` if it is left out and may be.
 fn read_length(kind: &Kind, fields: &mut Fields<'_>) -> Option<Span> {
     match kind.length {
-        Length::Given => Some(fields.required_span("for")),
-        Length::Free => fields.optional("for").and_then(|length| length.span()),
+        Length::Given => Some(read_duration(fields)),
+        Length::Free => {
+            let length = fields.optional("for")?;
+            if length.node.scalar() == Some(PERMANENT) {
+                length.error(format!("`{}` is a one-time action and cannot be permanent; remove `for`", kind.word));
+                return Some(Span::ZERO);
+            }
+            length.span()
+        }
         Length::Restart => {
             let after = fields.optional("restart_after").or_else(|| fields.optional("restart-after"));
-            let Some(after) = after else { return Some(fields.required_span("for")) };
+            let Some(after) = after else { return Some(read_duration(fields)) };
             if let Some(length) = fields.optional("for") {
                 length.error("`for` and `restart_after` mean the same; give one of them");
             }
             after.span()
         }
     }
+}
+
+/// Reads a required `for`: a span or `forever`.
+fn read_duration(fields: &mut Fields<'_>) -> Span {
+    let duration = fields.required("for").and_then(|item| {
+        let expected = format!("{}, or `{PERMANENT}`", units::expected_span(item.text(units::SPAN)?));
+        item.parsed(&expected, units::parse_duration)
+    });
+    duration.unwrap_or_default()
 }

@@ -9,7 +9,7 @@ use crate::fault::{DiskOps, DnsAnswer, Errno, Fault, Mode, Names, Place, Ports, 
 use crate::netem::{Correlated, Distribution, Loss, Netem, Slot};
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
-use crate::units::{Share, show_rate, show_rate_of_bytes, show_span};
+use crate::units::{Share, show_duration, show_rate, show_rate_of_bytes, show_span};
 
 /// Fields with their values.
 pub(crate) type Written = Vec<(&'static str, String)>;
@@ -17,7 +17,7 @@ pub(crate) type Written = Vec<(&'static str, String)>;
 /// An entry of the schedule.
 pub(in crate::yaml) fn planned(planned: &Planned, names: &Names<'_>) -> Written {
     let mut fields: Written = planned.name.iter().map(|name| ("id", scalar(name))).collect();
-    fields.extend([("at", show_span(planned.at)), ("for", show_span(planned.duration))]);
+    fields.extend([("at", show_span(planned.at)), ("for", show_duration(planned.duration))]);
     if !names.scenario.cluster_name.is_empty() && planned.names_by_cluster() {
         fields.push(("cluster", names.scenario.cluster_name.clone()));
     }

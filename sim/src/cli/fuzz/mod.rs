@@ -140,7 +140,7 @@ fn changed(mut scenario: Scenario, defects: &[String], changes: &Changes) -> Res
     switch_on(&mut scenario, defects)?;
     if let Some(phase) = changes.duration.as_deref().and_then(length) {
         // Worlds leave the scenario's own faults out; those that no longer fit must not refuse the rest.
-        scenario.faults.retain(|fault| fault.end() <= phase);
+        scenario.faults.retain(|fault| fault.last_event() <= phase);
     }
     plan::change(&mut scenario, changes)?;
     Ok(scenario)
