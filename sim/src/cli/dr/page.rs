@@ -1,39 +1,40 @@
-//! What disasters cost, as a page: a dot for each run.
+//! Results of `sim dr` as an HTML report with one dot per run.
 
 use models::time::Span;
 
-use replay::story::many;
+use replay::story::{grouped, many};
 
-use super::{Cell, pause, rounded, spread};
+use super::Cell;
+use super::text::{duration, failback_downtime, spread};
 use crate::dr::figures::{Figures, rto_or_never};
 use crate::dr::strategy::Strategy;
 use crate::page::sheet::{self, DotRow, DotUnit, Dots, Part, Sheet};
 
-/// The page of these figures, from so many seeds each.
+/// Renders the report, for `seeds` runs per row.
 pub(super) fn html(cells: &[Cell], seeds: u64) -> String {
     let times = |title, of: fn(Strategy, &Figures) -> Option<Span>| {
         let value = |span: &Span| (*span != Span::MAX).then(|| span.as_ms() as f64 / 1_000.0);
-        dots(cells, (title, DotUnit::Seconds), of, value, |span| rounded(*span))
+        dots(cells, (title, DotUnit::Seconds), of, value, duration)
     };
     let counts = |title, of: fn(Strategy, &Figures) -> Option<u64>| {
-        dots(cells, (title, DotUnit::Records), of, |count| Some(*count as f64), ToString::to_string)
+        dots(cells, (title, DotUnit::Records), of, |count| Some(*count as f64), grouped)
     };
     let never = cells.iter().flat_map(|cell| &cell.figures).filter(|(_, figures)| figures.rto.is_none()).count();
     let lost = cells.iter().flat_map(|cell| &cell.figures).filter(|(_, figures)| figures.lost > 0).count();
     let runs: usize = cells.iter().map(|cell| cell.figures.len()).sum();
     let parts = [
-        times("Until every partition takes writes again", |_, one| Some(rto_or_never(one))),
-        times("Age of the oldest acknowledged record that is missing", |_, one| Some(one.rpo)),
-        counts("Acknowledged records that are gone", |_, one| Some(one.lost)),
-        counts("Records that consumers got again", |_, one| Some(one.again)),
-        counts("Records that no consumer got", |_, one| Some(one.skipped)),
-        times("The way back: until all is copied that can be", |_, one| Some(one.back?.copied.unwrap_or(Span::ZERO))),
-        times("The way back: no writes while clients are moved", pause),
-        counts("The way back: records that no mirror brings", |_, one| Some(one.back?.left)),
-        counts("The way back: records that were there and are copied again", |_, one| Some(one.back?.duplicates)),
+        times("RTO: time until every partition accepts writes again", |_, one| Some(rto_or_never(one))),
+        times("RPO: age of the oldest missing acknowledged record", |_, one| Some(one.rpo)),
+        counts("Acknowledged records lost", |_, one| Some(one.lost)),
+        counts("Duplicates read by consumers", |_, one| Some(one.again)),
+        counts("Records skipped by consumers", |_, one| Some(one.skipped)),
+        times("Failback: resync time", |_, one| Some(one.back?.copied.unwrap_or(Span::ZERO))),
+        times("Failback: write downtime while clients move", failback_downtime),
+        counts("Failback: unreconciled records", |_, one| Some(one.back?.left)),
+        counts("Failback: duplicates mirrored", |_, one| Some(one.back?.duplicates)),
     ];
     sheet::html(&Sheet {
-        title: format!("What disasters cost, {seeds} seeds each"),
+        title: format!("Disaster recovery: RTO and RPO, {} per row", many(seeds, "seed")),
         verdict: verdict(runs, lost, never),
         clean: lost == 0 && never == 0,
         parts: parts.into_iter().flatten().collect(),
@@ -41,13 +42,13 @@ pub(super) fn html(cells: &[Cell], seeds: u64) -> String {
     })
 }
 
-/// A dot for each run that has such a figure; nothing if none has.
+/// Plots one dot per run that has the metric; `None` if no run has it.
 fn dots<T: Copy + Ord>(
     cells: &[Cell],
     (title, unit): (&str, DotUnit),
     of: fn(Strategy, &Figures) -> Option<T>,
     value: impl Fn(&T) -> Option<f64>,
-    text: impl Fn(&T) -> String,
+    text: impl Fn(T) -> String,
 ) -> Option<Part> {
     let row = |cell: &Cell| {
         let figures: Vec<T> = cell.figures.iter().filter_map(|(_, figures)| of(cell.strategy, figures)).collect();
@@ -65,15 +66,16 @@ fn dots<T: Copy + Ord>(
     (!rows.is_empty()).then(|| Part::Dots(Dots { title: title.to_owned(), unit, rows }))
 }
 
-/// In how many of the disasters records were lost, and writes did not come back.
+/// Summarises in how many runs records were lost, and in how many writes never resumed.
 fn verdict(runs: usize, lost: usize, never: usize) -> String {
-    let gone = match lost {
-        0 => "none took acknowledged records with it".to_owned(),
-        _ => format!("{lost} took acknowledged records with them"),
+    let runs = many(runs as u64, "run");
+    let loss = match lost {
+        0 => format!("No acknowledged record was lost in {runs}."),
+        _ => format!("Acknowledged records were lost in {lost} of {runs}."),
     };
-    let back = match never {
-        0 => "every partition took writes again after each".to_owned(),
-        _ => format!("after {never} some partitions took no writes any more"),
+    let recovery = match never {
+        0 => "Writes resumed on every partition in every run.".to_owned(),
+        _ => format!("In {}, writes never resumed on some partitions.", many(never as u64, "run")),
     };
-    format!("Of {} {gone}, and {back}.", many(runs as u64, "disaster"))
+    format!("{}{loss}\n{recovery}", if lost + never > 0 { "DEGRADED " } else { "" })
 }
