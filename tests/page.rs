@@ -1,7 +1,12 @@
-//! The page of a run says what the run was.
+//! The report of a run and its exports match what happened in the run.
 
 use models::id::ClusterId;
-use scenarios::Seeds;
+use models::time::Span;
+use replay::story::names::Names;
+use scenarios::fault::{Fault, ProcessSelector};
+use scenarios::schedule::Planned;
+use scenarios::{Scenario, Seeds};
+use sim::page::export::OpenMetrics;
 use sim::page::{self, Collector, Page};
 
 use crate::{scenario, watch};
@@ -48,6 +53,53 @@ fn a_page_keeps_clusters_apart_and_shows_the_lag_between_them() {
     assert!(names.contains(&"topic-0-0 of active") && names.contains(&"topic-0-0 of standby"), "{names:?}");
     let lag = page.plots.iter().find(|plot| plot.title.starts_with("Lag of mirror")).unwrap();
     assert!(lag.curves[0].values.iter().flatten().any(|records| *records > 10_000.0));
+    let stalled = seconds_in(&page, "mirror-active-standby-1", "unavailable");
+    assert!((59.0..75.0).contains(&stalled), "the link is cut for 60 s, and the flow stalled for {stalled} s");
     let clusters = scenario("mirror-wan-cut").cluster_ids().collect::<Vec<_>>();
     assert_eq!(clusters, [ClusterId(0), ClusterId(1)]);
+}
+
+/// Total seconds that a process spent in a state.
+fn seconds_in(page: &Page, process: &str, state: &str) -> f64 {
+    let lane = page.lanes.iter().find(|lane| lane.name == process).unwrap();
+    lane.states.iter().filter(|one| one.state == state).map(|one| one.to - one.from).sum()
+}
+
+/// Two data centres and a witness in KRaft mode, with the link between the data centres cut from 10 s to 90 s.
+fn two_and_a_half_sites() -> Scenario {
+    let mut scenario = Scenario::parse("network-faults.yaml", include_str!("browser/network-faults.yaml")).unwrap();
+    scenario.faults.truncate(1);
+    scenario.phases.faults = Span::from_secs(100);
+    scenario
+}
+
+/// The values of one OpenMetrics series, without repeats.
+fn values<'a>(text: &'a str, series: &str) -> Vec<&'a str> {
+    let mut values: Vec<_> = text.lines().filter_map(|line| line.strip_prefix(series)?.split(' ').nth(1)).collect();
+    values.dedup();
+    values
+}
+
+#[test]
+fn kraft_controllers_export_their_metrics() {
+    let mut scenario = two_and_a_half_sites();
+    let deployment = scenario.deployment();
+    let process = ProcessSelector::Process(deployment.named("broker4").unwrap());
+    scenario.faults = vec![Planned::new(Span::from_secs(10), Span::from_secs(30), Fault::Kill { process })];
+    let mut metrics = OpenMetrics::new(Names::new(deployment.processes.iter().map(|process| process.name.clone())));
+    watch(&scenario, 0, |seen| sim::kernel::Observer::observe(&mut metrics, seen));
+    let text = metrics.text();
+    let mut active = 0;
+    for controller in ["controller101", "controller102", "controller103"] {
+        let gauge =
+            |name| values(&text, &format!("kafka_controller_kafkacontroller_{name}{{broker=\"{controller}\"}}"));
+        assert!(gauge("fencedbrokercount").ends_with(&["0", "1", "0"]), "{text}");
+        assert!(gauge("activebrokercount").ends_with(&["4", "3", "4"]), "{text}");
+        assert_eq!(gauge("globalpartitioncount").last(), Some(&"58"), "8 partitions and 50 of __consumer_offsets");
+        assert_eq!(gauge("offlinepartitionscount"), ["0"]);
+        active += gauge("activecontrollercount").last().unwrap().parse::<u32>().unwrap();
+    }
+    assert_eq!(active, 1);
+    assert_eq!(values(&text, "up{broker=\"broker4\"}"), ["1", "0", "1"]);
+    assert!(text.contains("# TYPE faultline_producer_latency_seconds histogram\n"));
 }

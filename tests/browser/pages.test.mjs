@@ -1,11 +1,11 @@
-// What somebody meets who opens a page: at three widths, by keyboard, by a screen reader, with much to draw, and with names that are markup.
+// Tests the pages as readers use them: at three widths, by keyboard and screen reader, with large data, and with markup in names.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
 
-const PAGES = ["run.html", "campaign/index.html", "outcomes.html", "dr.html"];
+const PAGES = ["run.html", "network.html", "campaign/index.html", "outcomes.html", "dr.html"];
 /** Without these Chromium looks for its makers' hosts. */
 const QUIET = ["--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"];
 const DATA = '<script id="data" type="application/json">';
@@ -65,7 +65,7 @@ for (const file of PAGES) {
   test(`${file} shows markup in names as text`, async () => {
     const markup = "<img src=x onerror=alert(1)></script><script>alert(2)</script>";
     // Words by which the scripts choose what to draw stay, all others are somebody's.
-    const isWord = (text, key) => ["kind", "state", "tone", "unit"].includes(key) || /^(good|slight|bad|none)$/.test(text);
+    const isWord = (text, key) => ["kind", "state", "tone", "unit", "scale", "status"].includes(key) || /^(good|slight|bad|none)$/.test(text);
     const hostile = (value, key) => {
       if (typeof value === "string") return isWord(value, key) ? value : `${value}${markup}`;
       if (Array.isArray(value)) return value.map((one) => hostile(one, key));
@@ -87,7 +87,8 @@ test("a run is walked through by keyboard", async () => {
   const here = page.locator("#here");
   await lanes.focus();
   const whole = await lanes.getAttribute("aria-label");
-  for (let row = 0; row < 2; row += 1) await page.keyboard.press("ArrowDown");
+  // Past the faults and the heading of the first site.
+  for (let row = 0; row < 10 && !/ on /.test(await here.textContent()); row += 1) await page.keyboard.press("ArrowDown");
   const first = await here.textContent();
   assert.match(first, / on /);
   await page.keyboard.press("ArrowDown");
@@ -132,6 +133,129 @@ test("close to a fault the messages of a process are told of", async () => {
   }
   assert.match(told.join("\n"), / from \S+ to \S+, sent /);
   await page.close();
+});
+
+/** Moves the cursor with its slider. */
+const moveCursor = async (page, at) => {
+  await page.locator("#cursor").evaluate((slider, at) => {
+    slider.value = at;
+    slider.dispatchEvent(new Event("input"));
+  }, at);
+  await frames(page, 2);
+};
+const tile = (page, name) => page.locator("#topology li", { has: page.getByText(name, { exact: true }) });
+/** The disturbed directions between sites. */
+const wires = (page) => page.locator(".wire[data-from]:not(.healthy)").evaluateAll((all) =>
+  all.map((wire) => `${wire.dataset.from} > ${wire.dataset.to} ${wire.classList[1]}`).sort());
+
+test("the topology shows who is cut from whom at the cursor", async () => {
+  const { page, errors } = await open("network.html");
+  const top = async () => (await page.locator("#lanes").boundingBox()).y;
+  const before = await top();
+  assert.deepEqual(await wires(page), ["dc1 > dc2 cut", "dc2 > dc1 cut"], "the page opens during the longest disruption");
+  await moveCursor(page, 5);
+  assert.deepEqual([await wires(page), await page.locator("#reach").textContent()], [[], "Network: healthy."]);
+  assert.equal(await page.locator("#topology li", { hasText: "active controller" }).count(), 1);
+  const leaders = (await page.locator("#topology small").allTextContents()).map((text) => Number(/leads (\d+)/.exec(text)?.[1] ?? 0));
+  assert.equal(leaders.reduce((sum, count) => sum + count), (await dataOf(page)).partitions.length);
+
+  await moveCursor(page, 138);
+  assert.deepEqual(await wires(page), ["dc1 > dc2 cut", "dc1 > witness slow", "witness > dc1 slow"]);
+  assert.equal(await tile(page, "broker4").locator("small").textContent(), "down");
+  assert.match(await page.locator("#reach").textContent(), /dc1 \u2192 dc2: cut; dc1 \u2194 witness: delay \+80ms\. Down: broker4\./);
+
+  await moveCursor(page, 185);
+  assert.deepEqual(await wires(page), [], "faults of single hosts leave the links between sites healthy");
+  assert.deepEqual(await page.locator("#topology em:not(:empty)").allTextContents(), ["isolated", "cut from broker3", "cut from controller102"]);
+  assert.match(await tile(page, "broker1").textContent(), /fenced/);
+  assert.equal(await page.locator(".wire.host.cut").count(), 1);
+
+  await moveCursor(page, 205.5);
+  assert.deepEqual(await wires(page), ["dc2 > witness cut", "witness > dc2 cut"]);
+  await moveCursor(page, 207);
+  assert.deepEqual(await wires(page), [], "a flapping link is up between its cuts");
+  assert.deepEqual([errors, await top()], [[], before], "the timeline must not move under the pointer");
+  await page.close();
+});
+
+test("pointing at a process marks those that it cannot reach", async () => {
+  const { page } = await open("network.html");
+  await moveCursor(page, 132);
+  await tile(page, "broker3").hover();
+  const tags = ["broker1", "broker4"].map((name) => tile(page, name).locator("em").textContent());
+  assert.deepEqual(await Promise.all(tags), ["one-way cut", ""]);
+  await page.close();
+});
+
+test("a fault that never ends lasts to the end of the run", async () => {
+  rewrite("network.html", "permanent.html", (run) => ({ ...run, faults: [{ ...run.faults[0], to: run.to, open: true }] }));
+  const { page } = await open("permanent.html");
+  await moveCursor(page, 1e6);
+  assert.deepEqual(await wires(page), ["dc1 > dc2 cut", "dc2 > dc1 cut"]);
+  assert.match(await page.locator("#faults").textContent(), /to the end/);
+  await page.close();
+});
+
+/** The colour of a chart at a time, at a share of its height from the bottom. */
+const pixel = (figure, run, at, share) => figure.evaluate((figure, [across, share]) => {
+  const canvas = figure.querySelector("canvas");
+  const [outer, area] = [canvas, figure.querySelector(".u-over")].map((element) => element.getBoundingClientRect());
+  const [x, y] = [area.left - outer.left + across * area.width, area.bottom - outer.top - share * area.height];
+  return [...canvas.getContext("2d").getImageData(x, y, 1, 1).data].join();
+}, [(at - run.from) / (run.to - run.from), share]);
+
+test("every chart lines up with the lanes and shades the faults", async () => {
+  for (const width of [1400, 390]) {
+    const { page } = await open("network.html", { viewport: { width, height: 900 } });
+    const [run, lanes, figures] = [await dataOf(page), await page.locator("#canvas").boundingBox(), await page.locator("#plots figure").all()];
+    const titles = await page.locator("#plots figcaption b").allTextContents();
+    assert.deepEqual(titles.slice(0, 3), ["Throughput", "Write latency", "Waiting writes"]);
+    for (const figure of figures) {
+      const area = await figure.locator(".u-over").boundingBox();
+      assert.ok(Math.abs(area.x - lanes.x) <= 1 && Math.abs(area.width - lanes.width) <= 1, JSON.stringify({ area, lanes }));
+      assert.notEqual(await pixel(figure, run, 25, 0.97), await pixel(figure, run, 5, 0.97));
+    }
+    await page.close();
+  }
+});
+
+test("the catch-up spike does not flatten the throughput chart", async () => {
+  const { page } = await open("network.html");
+  const [run, throughput] = [await dataOf(page), page.locator("#plots figure").first()];
+  assert.ok(Math.max(...run.plots[0].curves[0].values) > 10 * 20, "there is a spike of ten times the write rate");
+  assert.notEqual(await pixel(throughput, run, 5, 0.3), await pixel(throughput, run, 5, 0.8), "the usual rate fills a good part of the height");
+  assert.match(await throughput.textContent(), /marks peaks above the axis/);
+  await moveCursor(page, 25);
+  assert.match(await throughput.locator("ul").textContent(), /acknowledged0.*sent20/);
+  await page.close();
+});
+
+test("a chart moves the cursor, and dragging across it zooms the lanes", async () => {
+  const { page } = await open("network.html");
+  const [chart, lanes] = [page.locator(".u-over").first(), page.getByRole("application")];
+  const [whole, time] = [await lanes.getAttribute("aria-label"), await page.locator("#topology-time").textContent()];
+  await chart.hover({ position: { x: 500, y: 30 } });
+  await page.mouse.down();
+  await chart.hover({ position: { x: 600, y: 30 } });
+  await page.mouse.up();
+  await frames(page, 3);
+  assert.notEqual(await page.locator("#topology-time").textContent(), time);
+  assert.notEqual(await lanes.getAttribute("aria-label"), whole);
+  await chart.dblclick();
+  await frames(page, 3);
+  assert.equal(await lanes.getAttribute("aria-label"), whole);
+  await page.close();
+});
+
+test("no two entries of a legend have the same colour", async () => {
+  for (const colorScheme of ["light", "dark"]) {
+    const { page } = await open("network.html", { colorScheme });
+    for (const legend of await page.locator("#legend, #plots ul").all()) {
+      const colours = await legend.locator("i").evaluateAll((all) => all.map((patch) => getComputedStyle(patch).backgroundColor));
+      assert.ok(colours.length > 0 && new Set(colours).size === colours.length, `${colours}`);
+    }
+    await page.close();
+  }
 });
 
 test("a campaign is walked through by keyboard, down to what broke", async () => {

@@ -53,7 +53,9 @@ pub enum Command {
     Run(RunArgs),
     /// Repeat a recorded run, verify it at every checkpoint, and name the first difference; or look at it at any moment.
     Replay(ReplayArgs),
-    /// Write a run as a page to look at: who did what and when, faults over it, curves, the story. One HTML file.
+    /// Write a run as one HTML file: verdict, topology, swimlanes, charts and timeline.
+    ///
+    /// Exit status: 0 PASS or DEGRADED, 1 FAIL (the file is still written; see `--exit-zero`), 2 bad input, 3 internal error.
     Report(ReportArgs),
     /// Why did it break? Which faults it takes, and the chain of messages, timers and events that led to the breach.
     Explain(ExplainArgs),
@@ -75,7 +77,7 @@ pub enum Command {
     /// One schedule on two clusters, such as one with ZooKeeper and one without: by how much outage, elections and losses differ, with
     /// 95 % intervals.
     Compare(CompareArgs),
-    /// What disasters cost under each strategy: recovery time, lost records, and what the strategy takes.
+    /// Compare disaster recovery strategies: RTO, RPO, lost records, failback and running cost.
     Dr(DrArgs),
     /// Simulate runs of real ZooKeeper, Kafka and MirrorMaker that were measured, and print where the models agree with them.
     Fidelity(FidelityArgs),

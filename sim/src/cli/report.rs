@@ -25,27 +25,30 @@ const DEFAULT_SCENARIO: &str = "stretch-cluster";
 /// `sim report`.
 #[derive(Debug, Args)]
 pub struct ReportArgs {
-    /// The name of a built-in scenario, a scenario file, or a replay file.
+    /// Built-in scenario, scenario file or replay file.
     pub run: Option<String>,
-    /// Or an operator's own files.
+    /// Cluster configuration files, instead of a scenario.
     #[command(flatten)]
     pub cluster: ClusterArgs,
-    /// The seed, as of `sim run`.
+    /// Seed, as for `sim run`.
     #[arg(long)]
     pub seed: Option<u64>,
-    /// Another seed for the start-up.
+    /// Separate seed for the warm-up.
     #[arg(long, value_name = "SEED")]
     pub start_up_seed: Option<u64>,
-    /// Go on past broken laws, to see what follows from them.
+    /// Continue after a violation, to see its consequences.
     #[arg(long)]
     pub keep_going: bool,
-    /// What to write.
+    /// Output format.
     #[arg(long = "as", value_enum, default_value_t = Kind::Page, value_name = "KIND")]
     pub kind: Kind,
-    /// Where it goes. Default: scenario and seed, such as `hw-truncation-1.html`.
-    #[arg(long, short, value_name = "FILE")]
+    /// Output file. Default: scenario and seed, such as `hw-truncation-1.html`.
+    #[arg(long, short, visible_alias = "output", value_name = "FILE")]
     pub out: Option<PathBuf>,
-    /// What happens, if not what the scenario says.
+    /// Exit with status 0 once the file is written, even if the run fails.
+    #[arg(long)]
+    pub exit_zero: bool,
+    /// Network partition that replaces the scenario's faults.
     #[command(flatten)]
     pub cut: CutArgs,
     /// Changes to the scenario.
@@ -53,16 +56,16 @@ pub struct ReportArgs {
     pub changes: Changes,
 }
 
-/// What can be made of a run.
+/// Output format of `sim report`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Kind {
-    /// A page to look at, in one HTML file.
+    /// Self-contained HTML report.
     Page,
-    /// A trace for https://ui.perfetto.dev.
+    /// Trace for https://ui.perfetto.dev.
     Trace,
-    /// Every curve, as rows of a table.
+    /// Data of all charts, one row per sample.
     Csv,
-    /// Kafka's own metrics under the names that Prometheus has them by, in the OpenMetrics format.
+    /// Broker, controller and producer metrics for Prometheus.
     Openmetrics,
 }
 
@@ -77,7 +80,7 @@ impl Kind {
     }
 }
 
-/// Makes a run and writes its page.
+/// Runs the scenario and writes its report.
 ///
 /// # Errors
 /// The input is bad, or the page cannot be written.
@@ -88,7 +91,7 @@ pub(super) fn report(args: &ReportArgs) -> Result<Exit, Failure> {
     };
     let begin = || if args.keep_going { plan.begin().beyond_violations() } else { plan.begin() };
     let run = begin();
-    let mut collector = Collector::new(&plan.scenario, run.deployment(), plan.seeds);
+    let mut collector = Collector::new(&plan.scenario, run.deployment(), plan.seeds).with_schedule(&plan.schedule);
     let names = run.deployment().processes.iter().map(|process| process.name.clone());
     let mut metrics = OpenMetrics::new(Names::new(names));
     let (finished, _) = tell::finish(run, &mut |seen: &Observed| {
@@ -109,24 +112,24 @@ pub(super) fn report(args: &ReportArgs) -> Result<Exit, Failure> {
     };
     let path = args.out.clone().unwrap_or_else(own);
     replay::file::write_whole(&path, text.as_bytes())
-        .map_err(|error| Failure::Input(format!("nothing is left of this run: {error}")))?;
+        .map_err(|error| Failure::Input(format!("the report was not saved: {error}")))?;
     let first = page.verdict.lines().next().unwrap_or_default();
-    writeln!(output::stdout(), "{first}\n{} shows the run", path.display())?;
-    Ok(if page.clean { Exit::Clean } else { Exit::Broken })
+    writeln!(output::stdout(), "{first}\nWrote {}", path.display())?;
+    Ok(if page.clean || args.exit_zero { Exit::Clean } else { Exit::Broken })
 }
 
-/// The run in a replay file. It is what it is: nothing changes it.
+/// Loads the run of a replay file, which no flag may change.
 fn recorded(args: &ReportArgs, path: &Path) -> Result<(Plan, Vec<Command>), Failure> {
     let is_changed = args.seed.or(args.start_up_seed).is_some() || args.changes.is_any() || args.cut.cut.is_some();
     if is_changed || args.cluster.is_given() {
-        let what = "a replay file is one run: seeds, cuts and changes belong to a scenario";
+        let what = "a replay file fixes its seed, faults and settings; pass a scenario to change them";
         return Err(Failure::Input(format!("{}: {what}", path.display())));
     }
     let record = input::record(path)?;
     let file = path.to_string_lossy();
     let commands = vec![
-        Command { what: "The same run again", text: command(["replay", &file]) },
-        Command { what: "Make it small", text: command(["shrink", &file]) },
+        Command { what: "Replay the run", text: command(["replay", &file]) },
+        Command { what: "Shrink it to a minimal failure", text: command(["shrink", &file]) },
     ];
     let plan = Plan { scenario: Arc::new(record.scenario), seeds: record.seeds, schedule: record.schedule };
     Ok((plan, commands))
@@ -143,9 +146,12 @@ fn planned(args: &ReportArgs) -> Result<(Plan, Vec<Command>), Failure> {
     let plan = Plan::new(scenario, seeds);
     let again = Again::run(&chosen.words);
     let commands = vec![
-        Command { what: "The same run in words", text: again.with(&seeds.flags()) },
-        Command { what: "Keep it in a file", text: again.with(&format!("{} --record run.flt", seeds.flags())) },
-        Command { what: "Make that small", text: command(["shrink", "run.flt"]) },
+        Command { what: "Print the report as text", text: again.with(&seeds.flags()) },
+        Command {
+            what: "Save the run as a replay file",
+            text: again.with(&format!("{} --record run.flt", seeds.flags())),
+        },
+        Command { what: "Shrink the replay file, if the run fails", text: command(["shrink", "run.flt"]) },
     ];
     Ok((plan, commands))
 }

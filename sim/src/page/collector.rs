@@ -1,20 +1,22 @@
 //! Watches a run for its page.
 
-use std::collections::BTreeMap;
-
-use models::id::{ClusterId, FaultId};
+use models::id::ClusterId;
 use models::laws::Outcome;
-use models::observation::{Observation, Observed};
+use models::observation::Observed;
 use models::time::{Instant, Span};
 use replay::story::apart::{Apart, Story};
 use replay::story::figures::Figures;
 use replay::story::names::Names;
-use scenarios::deployment::Deployment;
+use scenarios::deployment::{Deployment, ProcessKind};
+use scenarios::schedule::Schedule;
 use scenarios::{Scenario, Seeds};
 
-use super::data::{Breach, Curve, FaultBand, Page, Plot, StoryLine, seconds};
-use super::lanes::{Partitions, Processes};
+use super::data::{Breach, Page, SiteLink, StoryLine, seconds};
+use super::faults::{self, Faults};
+use super::lanes::Processes;
 use super::messages::Messages;
+use super::mirrors::{self, Mirrors};
+use super::partitions::Partitions;
 use super::series::Series;
 use crate::kernel::Observer;
 use crate::report::{glance, verdict};
@@ -25,7 +27,6 @@ use crate::run::Finished;
 struct Part {
     /// Its name where there are several.
     name: String,
-    replicas: u16,
     partitions: Partitions,
     series: Series,
 }
@@ -40,9 +41,9 @@ pub struct Collector {
     tick: Instant,
     processes: Processes,
     parts: Apart<Part>,
-    faults: BTreeMap<FaultId, FaultBand>,
-    /// The host of each process.
-    hosts: Vec<u16>,
+    faults: Faults,
+    links: Vec<SiteLink>,
+    mirrors: Mirrors,
     story: Story,
     figures: Apart<Figures>,
 }
@@ -53,11 +54,12 @@ impl Collector {
         let start = Instant::ZERO + scenario.phases.warm_up;
         let part = |cluster: ClusterId| {
             let own = scenario.seen_from(cluster);
+            let producers = (deployment.processes.iter())
+                .filter(|process| process.cluster == cluster && matches!(process.kind, ProcessKind::Producer { .. }));
             Part {
                 name: own.cluster_name,
-                replicas: own.workload.replication_factor,
                 partitions: Partitions::new(start),
-                series: Series::new(),
+                series: Series::new(producers.map(|process| process.id)),
             }
         };
         Self {
@@ -67,47 +69,30 @@ impl Collector {
             tick: Instant::ZERO + Span::from_secs(1),
             processes: Processes::new(scenario, deployment),
             parts: Apart::new(deployment, part),
-            faults: BTreeMap::new(),
-            hosts: deployment.processes.iter().map(|process| process.host.0).collect(),
+            faults: Faults::new(deployment, start),
+            links: faults::site_links(&scenario.topology),
+            mirrors: Mirrors::new(deployment),
             story: Story::new(deployment),
             figures: Apart::new(deployment, |_| Figures::new(start)),
         }
+    }
+
+    /// Supplies the run's schedule, so that the topology can show the parameters of network faults: added delay, port
+    /// filters and the phases of a flapping link. Without it the topology knows only each fault's kind.
+    #[must_use]
+    pub fn with_schedule(mut self, schedule: &Schedule) -> Self {
+        self.faults.set_schedule(schedule);
+        self
     }
 
     fn end_seconds(&mut self, now: Instant) {
         while now >= self.tick {
             self.processes.look(self.tick);
             for part in self.parts.all_mut() {
-                let under_replicated = part.partitions.under_replicated(part.replicas);
+                let under_replicated = part.partitions.under_replicated();
                 part.series.end_second(under_replicated);
             }
             self.tick += Span::from_secs(1);
-        }
-    }
-
-    fn on_fault(&mut self, seen: &Observed) {
-        match &seen.what {
-            Observation::FaultBegin { fault, name, text, scope } => {
-                let host_is_hit = |host: u16| {
-                    scope.hosts.iter().any(|hit| hit.0 == host)
-                        || scope.links.iter().any(|(from, to)| from.0 == host || to.0 == host)
-                };
-                let processes = (0..).zip(&self.hosts);
-                let hit = processes.filter(|(process, host)| {
-                    host_is_hit(**host) || scope.processes.iter().any(|one| one.0 == *process)
-                });
-                let at = seconds(seen.at, self.start);
-                let lanes = hit.map(|(process, _)| process).collect();
-                let name = format!("{fault} {name}");
-                self.faults
-                    .insert(*fault, FaultBand { name, text: text.to_string(), from: at, to: f64::INFINITY, lanes });
-            }
-            Observation::FaultEnd { fault } => {
-                if let Some(band) = self.faults.get_mut(fault) {
-                    band.to = seconds(seen.at, self.start);
-                }
-            }
-            _ => {}
         }
     }
 
@@ -132,27 +117,17 @@ impl Collector {
         let (mut partitions, mut plots) = (Vec::new(), Vec::new());
         for part in self.parts.into_all() {
             let of = if part.name.is_empty() { String::new() } else { format!(" of {}", part.name) };
-            let lanes = part.partitions.finish(end, part.replicas, |process| self.names.process(process));
+            let lanes = part.partitions.finish(end, |process| self.names.process(process));
             partitions.extend(lanes.into_iter().map(|mut lane| {
                 lane.name.push_str(&of);
                 lane
             }));
-            plots.extend(part.series.finish(start, &of));
+            plots.extend(part.series.finish(start, &part.name, |process| self.names.process(process)));
         }
-        // Whoever has a mirror asks for its lag first.
-        let lags = finished.mirrors.iter().map(|mirror| {
-            let lag = &mirror.figures.lag;
-            Plot {
-                title: format!("Lag of mirror {}", mirror.name),
-                unit: "records",
-                at: lag.iter().map(|(at, _)| seconds(*at, start)).collect(),
-                curves: vec![Curve {
-                    name: "missing in the copy".to_owned(),
-                    values: lag.iter().map(|(_, lag)| Some(lag.records as f64)).collect(),
-                }],
-            }
-        });
-        let plots = lags.chain(plots).collect();
+        // In a run with mirrors, their lag is the first thing that readers look for.
+        let plots = finished.mirrors.iter().map(|mirror| mirrors::lag_plot(mirror, start)).chain(plots).collect();
+        let mut lanes = self.processes.finish(end, start);
+        self.mirrors.mark(&mut lanes, &finished.mirrors, start, end);
         let line = |line: replay::story::timeline::Line| StoryLine {
             at: seconds(line.at, start),
             topic: line.topic,
@@ -166,8 +141,9 @@ impl Collector {
             quiet: seconds(finished.quiet_since, start),
             to,
             broken,
-            faults: self.faults.into_values().map(|band| FaultBand { to: band.to.min(to), ..band }).collect(),
-            lanes: self.processes.finish(end, start),
+            faults: self.faults.finish(end),
+            links: self.links,
+            lanes,
             partitions,
             plots,
             causes: Vec::new(),
@@ -183,7 +159,8 @@ impl Observer for Collector {
         self.end_seconds(seen.at);
         self.story.observe(seen);
         self.figures.observe(seen);
-        self.on_fault(seen);
+        self.faults.observe(seen);
+        self.mirrors.observe(seen);
         self.processes.observe(seen);
         let names = &self.names;
         self.parts.show(seen, |part, seen| {

@@ -8,6 +8,13 @@ const faultline = (() => {
     element.append(...children);
     return element;
   };
+  /** Creates an SVG element. */
+  const svg = (tag, attributes, text) => {
+    const element = document.createElementNS("http://www.w3.org/2000/svg", tag);
+    Object.entries(attributes).forEach(([name, value]) => element.setAttribute(name, value));
+    if (text !== undefined) element.textContent = text;
+    return element;
+  };
   /** Splits text into strings and `code` elements at pairs of backticks. An unpaired backtick stays as it is. */
   const rich = (text) => text.split(/`([^`\n]+)`/).map((part, index) => (index % 2 === 1 ? make("code", { textContent: part }) : part));
   const colours = new Map();
@@ -52,5 +59,5 @@ const faultline = (() => {
     const details = rest.map((line) => make("p", {}, ...rich(line.trim())));
     header(title, { tone: badge.toLowerCase() || (clean ? "pass" : "fail"), badge, headline, details });
   };
-  return { data: JSON.parse(by("data").textContent), by, make, rich, colour, oneStop, commands, header, head };
+  return { data: JSON.parse(by("data").textContent), by, make, svg, rich, colour, oneStop, commands, header, head };
 })();

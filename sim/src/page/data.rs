@@ -1,188 +1,290 @@
-//! What stands in the page, as its script reads it. Moments are seconds from the end of the start-up.
+//! Data of the page, as its scripts read it (`page.d.ts` declares the same types). Times are seconds from the end of the
+//! warm-up.
 
-use models::time::Instant;
+use models::time::{Instant, Span};
 use serde::Serialize;
 
 use super::messages::Messages;
 
-/// All of it.
+/// Report of one run.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Page {
     /// Scenario and seed.
     pub title: String,
-    /// What came of the run, in lines.
+    /// Verdict as `sim run` prints it.
     pub verdict: String,
-    /// Whether every law and every expectation was met.
+    /// Whether no invariant and no expectation was violated.
     pub clean: bool,
-    /// The beginning of the run.
+    /// Start of the run.
     pub from: f64,
-    /// The end of the last fault.
+    /// Start of the recovery phase.
     pub quiet: f64,
-    /// Its end.
+    /// End of the run.
     pub to: f64,
-    /// Broken laws, the first one first.
+    /// Violated invariants, earliest first.
     pub broken: Vec<Breach>,
-    /// What went wrong, and for how long.
+    /// Injected faults.
     pub faults: Vec<FaultBand>,
-    /// Processes.
+    /// Links between sites, one per direction.
+    pub links: Vec<SiteLink>,
+    /// Processes, indexed by process id.
     pub lanes: Vec<Lane>,
     /// Partitions.
     pub partitions: Vec<PartitionLane>,
-    /// Curves.
+    /// Charts.
     pub plots: Vec<Plot>,
-    /// What led to the first breach, step by step.
+    /// Causal chain of the first violation.
     pub causes: Vec<Cause>,
-    /// Messages around the moments that matter.
+    /// Messages sent around faults and the first violation.
     pub messages: Messages,
-    /// What happened, in words.
+    /// Timeline of events.
     pub story: Vec<StoryLine>,
-    /// What to type next.
+    /// Suggested follow-up commands.
     pub commands: Vec<Command>,
 }
 
-/// A broken law.
+/// Violation of an invariant.
 #[derive(Clone, Debug, Serialize)]
 pub struct Breach {
-    /// Its name.
+    /// Id of the invariant.
     pub law: String,
-    /// What it says.
+    /// Statement of the invariant.
     pub says: String,
-    /// When it was broken.
+    /// Time of the violation.
     pub at: f64,
-    /// How.
+    /// Description of the violation.
     pub what: String,
 }
 
-/// A fault.
+/// Injected fault.
 #[derive(Clone, Debug, Serialize)]
 pub struct FaultBand {
-    /// Its id and kind.
+    /// Id and kind, such as `f0 cut`.
     pub name: String,
-    /// The whole of it in words.
+    /// Full description.
     pub text: String,
-    /// Its beginning.
+    /// Start.
     pub from: f64,
-    /// Its end.
+    /// End; the end of the run if the fault was still active then.
     pub to: f64,
-    /// The processes that it hits, by their position among the lanes.
+    /// Whether the fault was still active at the end of the run.
+    pub open: bool,
+    /// Affected processes, as indices into the lanes.
     pub lanes: Vec<u16>,
+    /// Effect on the network; `None` for faults of processes, disks and clocks.
+    pub network: Option<NetworkFault>,
 }
 
-/// A process.
+/// Effect of a fault on the packets between hosts.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct NetworkFault {
+    /// Severity.
+    pub kind: LinkEffect,
+    /// Short description, such as `delay +80ms`.
+    pub label: String,
+    /// Affected directions: every host id of the first list to every host id of the second.
+    pub paths: Vec<(Vec<u16>, Vec<u16>)>,
+    /// Seconds down, then seconds up, if the fault flaps.
+    pub flap: Option<(f64, f64)>,
+}
+
+/// Severity of a network fault.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum LinkEffect {
+    /// No packet arrives.
+    Cut,
+    /// Some traffic is blocked: certain ports, large packets or new connections.
+    Filtered,
+    /// Packets are delayed, rate-limited or lost at random.
+    Slow,
+}
+
+/// One direction of the link between two sites, without faults.
+#[derive(Clone, Debug, Serialize)]
+pub struct SiteLink {
+    /// Sending site.
+    pub from: String,
+    /// Receiving site.
+    pub to: String,
+    /// One-way latency in milliseconds.
+    pub delay_ms: f64,
+}
+
+/// Process.
 #[derive(Clone, Debug, Serialize)]
 pub struct Lane {
-    /// Its name.
+    /// Process name.
     pub name: String,
-    /// Its host.
+    /// Host name.
     pub host: String,
-    /// The host's site.
+    /// Host id, as used in [`NetworkFault::paths`].
+    pub host_id: u16,
+    /// Site of the host.
     pub site: String,
-    /// `broker`, `zookeeper`, `client` or `mirror`.
+    /// `zookeeper`, `controller`, `broker`, `producer`, `consumer`, `mirror`, `admin` or `client`.
     pub kind: &'static str,
-    /// What it did.
+    /// State over time, without gaps. The state of a running client is the service that it gets.
     pub states: Vec<Stretch>,
-    /// Its session with ZooKeeper, where it has one.
+    /// State of its ZooKeeper session, or of a KRaft broker's registration.
     pub session: Vec<Stretch>,
+    /// Changes of a broker's `LeaderCount` metric: time and new value.
+    pub leader_counts: Vec<(f64, u64)>,
 }
 
-/// A state that lasted for a while.
+/// Interval in one state.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Stretch {
-    /// Its beginning.
+    /// Start.
     pub from: f64,
-    /// Its end.
+    /// End.
     pub to: f64,
-    /// Which: a word that the style sheet has a colour for.
+    /// State; `states.js` has a colour and a label for each.
     pub state: &'static str,
-    /// More about it, an epoch say; may be empty.
+    /// Detail, such as an epoch; may be empty.
     pub more: String,
 }
 
-/// A partition.
+/// Partition.
 #[derive(Clone, Debug, Serialize)]
 pub struct PartitionLane {
-    /// Its name.
+    /// Topic and partition number.
     pub name: String,
-    /// How many replicas are to be in sync.
+    /// Size of the full ISR.
     pub replicas: u16,
-    /// Who led it, with whom in sync.
+    /// Leader and ISR over time.
     pub leaders: Vec<Led>,
 }
 
-/// A time under one leader with one ISR.
+/// Interval with one leader and one ISR.
 #[derive(Clone, Debug, Serialize)]
 pub struct Led {
-    /// Its beginning.
+    /// Start.
     pub from: f64,
-    /// Its end.
+    /// End.
     pub to: f64,
-    /// Whose; `null` if nobody led.
+    /// Name of the leader; `None` if the partition has none.
     pub leader: Option<String>,
-    /// The leader epoch.
+    /// Leader epoch.
     pub epoch: i32,
-    /// Brokers in sync.
+    /// Ids of the in-sync replicas.
     pub isr: Vec<i32>,
 }
 
-/// Curves over one axis.
-#[derive(Clone, Debug, Serialize)]
+/// Chart.
+#[derive(Clone, Debug, Default, Serialize)]
 pub struct Plot {
-    /// What is shown.
+    /// Name in CSV and trace exports. Scripts select by it, so it does not change.
     pub title: String,
-    /// Of the values.
+    /// Heading on the page.
+    pub label: String,
+    /// Unit of the values.
     pub unit: &'static str,
-    /// The moments.
+    /// Kind of y-axis.
+    pub scale: Scale,
+    /// Sample times.
     pub at: Vec<f64>,
-    /// The curves.
+    /// Series with one value per sample time.
     pub curves: Vec<Curve>,
+    /// Scatter series. A chart that has any draws them instead of its curves.
+    pub points: Vec<Points>,
 }
 
-/// A value for each moment of a plot.
+/// Kind of y-axis.
+#[derive(Clone, Copy, Debug, Default, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Scale {
+    /// From zero to the maximum.
+    #[default]
+    Linear,
+    /// From zero to a little above the usual rate, so that a catch-up spike does not flatten the outage before it.
+    Rate,
+    /// From zero, with the curves stacked so that equal ones do not hide each other.
+    Stacked,
+    /// Logarithmic.
+    Log,
+}
+
+/// Series of a chart.
 #[derive(Clone, Debug, Serialize)]
 pub struct Curve {
-    /// What it is.
+    /// Name in the legend and in exports.
     pub name: String,
-    /// `null` where nothing is known.
+    /// Meaning that selects a fixed colour; `None` takes the next colour of the palette.
+    pub tone: Option<SeriesTone>,
+    /// Values; `None` where there is no sample.
     pub values: Vec<Option<f64>>,
 }
 
-/// A step on the way to a breach: a message, a timer, a disk.
+/// Scatter series of a chart.
+#[derive(Clone, Debug, Serialize)]
+pub struct Points {
+    /// Name in the legend.
+    pub name: &'static str,
+    /// Meaning that selects the colour.
+    pub tone: SeriesTone,
+    /// Time and value of each point, in order of time.
+    pub values: Vec<(f64, f64)>,
+}
+
+/// Meaning of a series, which has the same colour in every chart.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum SeriesTone {
+    /// Records that producers sent.
+    Sent,
+    /// Acknowledged writes.
+    Acknowledged,
+    /// Writes that timed out and may or may not have been stored.
+    Indeterminate,
+    /// Failed writes.
+    Failed,
+    /// Records that consumers read.
+    Read,
+}
+
+/// Step in the causal chain of a violation: a message, a timer or a disk operation.
 #[derive(Clone, Debug, Serialize)]
 pub struct Cause {
-    /// When it was sent or set.
+    /// Time at which it was sent or started.
     pub from: f64,
-    /// When it came.
+    /// Time at which it arrived or completed.
     pub to: f64,
-    /// The sender, by its position among the lanes; `null` for what a process asked of itself.
+    /// Lane of the sender; `None` for timers and disk operations.
     pub sender: Option<u16>,
-    /// Whom it came to.
+    /// Lane of the receiver.
     pub lane: u16,
-    /// What it was.
+    /// Description.
     pub text: String,
 }
 
-/// A line of the story.
+/// Event of the timeline.
 #[derive(Clone, Debug, Serialize)]
 pub struct StoryLine {
-    /// When.
+    /// Time.
     pub at: f64,
-    /// What it is about.
+    /// Category, such as `isr`.
     pub topic: &'static str,
-    /// The text.
+    /// Description.
     pub text: String,
 }
 
-/// Something to type.
+/// Suggested command.
 #[derive(Clone, Debug, Serialize)]
 pub struct Command {
-    /// What it does.
+    /// Purpose.
     pub what: &'static str,
-    /// The command.
+    /// Command line.
     pub text: String,
 }
 
-/// A moment as the page has it, to the millisecond.
+/// Converts an instant to seconds since `start`, truncated to the millisecond.
 pub(super) fn seconds(at: Instant, start: Instant) -> f64 {
     let ms = (at - Instant::ZERO).as_ms() as f64 - (start - Instant::ZERO).as_ms() as f64;
     ms / 1_000.0
+}
+
+/// Converts a span to milliseconds, truncated to the microsecond.
+pub(super) fn millis(span: Span) -> f64 {
+    (span.as_ns() / 1_000) as f64 / 1_000.0
 }

@@ -1,19 +1,22 @@
-//! What processes and partitions did, as states that lasted for a while.
+//! State and role of each process over time.
 
 use std::collections::BTreeMap;
 
-use models::id::{BrokerId, ProcessId, TopicPartition};
-use models::observation::{Observation, Observed, ZkClientState, ZkRole};
+use models::id::{BrokerId, ClusterId, ProcessId};
+use models::kafka::kraft::records::Record;
+use models::kafka::metrics::Metric;
+use models::observation::{Observation, Observed, QuorumRole, ZkClientState, ZkRole};
 use models::time::{Instant, Span};
+use replay::story::many;
 use scenarios::Scenario;
 use scenarios::deployment::{Deployment, ProcessKind};
 
-use super::data::{Lane, Led, PartitionLane, Stretch, seconds};
+use super::data::{Lane, Stretch, seconds};
 
 /// A client that waits for longer has a state of its own.
 const SILENCE: Span = Span::from_secs(3);
 
-/// States one after another.
+/// Sequence of states.
 #[derive(Clone, Debug, Default)]
 struct Track {
     past: Vec<(Instant, Instant, &'static str, String)>,
@@ -31,7 +34,7 @@ impl Track {
                 self.past.push((since, at, before, was));
             }
         }
-        // What lasted for no time parts nothing.
+        // A state of zero length does not split the one around it.
         let goes_on = self.past.pop_if(|(_, until, last, text)| *until == at && *last == state && *text == more);
         self.now = Some((goes_on.map_or(at, |(since, ..)| since), state, more));
     }
@@ -44,17 +47,22 @@ impl Track {
     }
 }
 
-/// A process as it is now.
+/// Current state of a process.
 #[derive(Clone, Debug)]
 struct Member {
     lane: Lane,
     states: Track,
     session: Track,
+    cluster: ClusterId,
+    leader_counts: Vec<(Instant, u64)>,
+    has_started: bool,
     is_up: bool,
     is_paused: bool,
-    /// The epoch in which it is the active controller.
+    /// Controller epoch, while it is the active controller.
     controls: Option<i32>,
     role: Option<(ZkRole, u32)>,
+    quorum_role: Option<QuorumRole>,
+    /// Number of mirror tasks, and whether others are withheld.
     tasks: Option<(u16, bool)>,
     /// Records without an answer, and since when nothing was answered, or read.
     waiting: u64,
@@ -63,6 +71,9 @@ struct Member {
 
 impl Member {
     fn state(&self, now: Instant) -> (&'static str, String) {
+        if !self.has_started {
+            return ("unstarted", String::new());
+        }
         if !self.is_up {
             return ("down", String::new());
         }
@@ -74,15 +85,26 @@ impl Member {
             ("zookeeper", Some((ZkRole::Leading, epoch)), _) => ("leading", format!("epoch {epoch}")),
             ("zookeeper", Some((ZkRole::Following, _)), _) => ("following", String::new()),
             ("zookeeper", ..) => ("looking", String::new()),
-            ("mirror", _, Some((0, true))) => ("waiting", "tasks are held back".to_owned()),
-            ("mirror", _, Some((0, false)) | None) => ("waiting", "no task".to_owned()),
-            ("mirror", _, Some((tasks, _))) => ("up", format!("tasks: {tasks}")),
+            ("mirror", _, Some((0, true))) => {
+                ("waiting", "tasks withheld by scheduled.rebalance.max.delay.ms".to_owned())
+            }
+            ("mirror", _, Some((0, false)) | None) => ("waiting", "no tasks assigned".to_owned()),
+            ("mirror", _, Some((tasks, _))) => ("up", many(tasks.into(), "task")),
             ("producer", ..) if self.waiting > 0 && is_silent => ("waiting", "no acknowledgement".to_owned()),
             ("consumer", ..) if is_silent => ("waiting", "nothing to read".to_owned()),
-            _ => match self.controls {
-                Some(epoch) => ("controller", format!("epoch {epoch}")),
-                None => ("up", String::new()),
+            _ => match (self.controls, self.quorum_role) {
+                (Some(epoch), _) => ("controller", format!("epoch {epoch}")),
+                (None, Some(QuorumRole::Follower)) => ("following", String::new()),
+                (None, Some(QuorumRole::Leader)) => ("leading", "not yet the active controller".to_owned()),
+                (None, Some(_)) => ("looking", String::new()),
+                (None, None) => ("up", String::new()),
             },
+        }
+    }
+
+    fn count_leaders(&mut self, at: Instant, count: u64) {
+        if self.leader_counts.last().map_or(0, |(_, last)| *last) != count {
+            self.leader_counts.push((at, count));
         }
     }
 
@@ -97,6 +119,7 @@ impl Member {
 pub(super) struct Processes {
     members: Vec<Member>,
     newest_epoch: BTreeMap<ProcessId, i32>,
+    brokers: BTreeMap<(ClusterId, BrokerId), ProcessId>,
 }
 
 impl Processes {
@@ -104,45 +127,60 @@ impl Processes {
         let member = |process: &scenarios::deployment::Process| {
             let host = &scenario.topology.hosts[usize::from(process.host.0)];
             let kind = match process.kind {
-                ProcessKind::Broker { .. } | ProcessKind::Controller { .. } => "broker",
+                ProcessKind::Broker { .. } => "broker",
+                ProcessKind::Controller { .. } => "controller",
                 ProcessKind::ZooKeeper { .. } => "zookeeper",
                 ProcessKind::Producer { .. } => "producer",
                 ProcessKind::Consumer { .. } => "consumer",
                 ProcessKind::Mirror { .. } => "mirror",
-                _ => "client",
+                ProcessKind::Admin => "admin",
+                ProcessKind::Session { .. } => "client",
             };
             let lane = Lane {
                 name: process.name.clone(),
                 host: host.name.clone(),
+                host_id: process.host.0,
                 site: scenario.topology.site_name(host.site).to_owned(),
                 kind,
                 states: Vec::new(),
                 session: Vec::new(),
+                leader_counts: Vec::new(),
             };
             Member {
                 lane,
                 states: Track::default(),
                 session: Track::default(),
+                cluster: process.cluster,
+                leader_counts: Vec::new(),
+                has_started: false,
                 is_up: false,
                 is_paused: false,
                 controls: None,
                 role: None,
+                quorum_role: None,
                 tasks: None,
                 waiting: 0,
                 heard: Instant::ZERO,
             }
         };
-        Self { members: deployment.processes.iter().map(member).collect(), newest_epoch: BTreeMap::new() }
+        let brokers = deployment.processes.iter().filter_map(|process| match process.kind {
+            ProcessKind::Broker { broker } => Some(((process.cluster, broker), process.id)),
+            _ => None,
+        });
+        let mut members: Vec<Member> = deployment.processes.iter().map(member).collect();
+        members.iter_mut().for_each(|member| member.show(Instant::ZERO));
+        Self { members, newest_epoch: BTreeMap::new(), brokers: brokers.collect() }
     }
 
     pub(super) fn observe(&mut self, seen: &Observed) {
         let (at, who) = (seen.at, seen.process);
         let Some(member) = self.members.get_mut(usize::from(who.0)) else { return };
         match &seen.what {
-            Observation::Up => (member.is_up, member.heard) = (true, at),
+            Observation::Up => (member.has_started, member.is_up, member.heard) = (true, true, at),
             Observation::Down { .. } => {
                 (member.is_up, member.is_paused, member.controls, member.role) = (false, false, None, None);
-                (member.tasks, member.waiting) = (None, 0);
+                (member.quorum_role, member.tasks, member.waiting) = (None, None, 0);
+                member.count_leaders(at, 0);
                 member.session.set(at, "none", String::new());
             }
             Observation::Pause => member.is_paused = true,
@@ -157,6 +195,15 @@ impl Processes {
                 member.controls = active.then(|| self.newest_epoch.get(&who).copied().unwrap_or_default());
             }
             Observation::ZkRole { role, epoch, .. } => member.role = Some((*role, *epoch)),
+            Observation::QuorumRole { role, .. } if member.lane.kind == "controller" => {
+                member.quorum_role = Some(*role)
+            }
+            Observation::Metric { metric: Metric::LeaderCount, value, .. } => return member.count_leaders(at, *value),
+            // Followers commit the same records later.
+            Observation::MetadataCommitted { records, .. } if member.quorum_role == Some(QuorumRole::Leader) => {
+                let cluster = member.cluster;
+                return records.iter().for_each(|record| self.on_registration(at, cluster, record));
+            }
             Observation::ZkClient { state, .. } => {
                 let word = match state {
                     ZkClientState::Connected => "connected",
@@ -184,6 +231,14 @@ impl Processes {
         member.show(at);
     }
 
+    /// Tracks whether the KRaft controller has fenced a running broker.
+    fn on_registration(&mut self, at: Instant, cluster: ClusterId, record: &Record) {
+        let Record::BrokerChange { broker, fenced: Some(fenced), .. } = record else { return };
+        let Some(process) = self.brokers.get(&(cluster, *broker)) else { return };
+        let member = &mut self.members[usize::from(process.0)];
+        member.session.set(at, if *fenced && member.is_up { "fenced" } else { "none" }, String::new());
+    }
+
     /// Looks who waits. To be called about once a second.
     pub(super) fn look(&mut self, now: Instant) {
         self.members.iter_mut().for_each(|member| member.show(now));
@@ -193,106 +248,10 @@ impl Processes {
         let lane = |member: Member| Lane {
             states: member.states.finish(end, start),
             session: member.session.finish(end, start),
+            leader_counts: member.leader_counts.iter().map(|(at, count)| (seconds(*at, start), *count)).collect(),
             ..member.lane
         };
         self.members.into_iter().map(lane).collect()
-    }
-}
-
-/// Who leads a partition, since when and with whom in sync.
-#[derive(Clone, Debug, Default)]
-struct Partition {
-    past: Vec<Led>,
-    since: Instant,
-    leader: Option<ProcessId>,
-    epoch: i32,
-    isr: Vec<BrokerId>,
-}
-
-/// All partitions.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Partitions {
-    all: BTreeMap<TopicPartition, Partition>,
-    start: Instant,
-}
-
-impl Partitions {
-    pub(super) fn new(start: Instant) -> Self {
-        Self { all: BTreeMap::new(), start }
-    }
-
-    pub(super) fn observe(&mut self, seen: &Observed, name: impl Fn(ProcessId) -> String) {
-        let (at, who) = (seen.at, seen.process);
-        match &seen.what {
-            Observation::LeaderBegin { partition, leader_epoch, .. } => {
-                let isr = self.all.get(partition).map(|known| known.isr.clone()).unwrap_or_default();
-                self.change(at, *partition, (Some(who), *leader_epoch, isr), &name);
-            }
-            Observation::LeaderEnd { partition, leader_epoch } => {
-                let known = self.all.get(partition).filter(|known| known.leader == Some(who));
-                if let Some(isr) = known.filter(|known| known.epoch == *leader_epoch).map(|known| known.isr.clone()) {
-                    self.change(at, *partition, (None, *leader_epoch, isr), &name);
-                }
-            }
-            Observation::IsrLocal { partition, leader_epoch, isr, .. } => {
-                self.change(at, *partition, (Some(who), *leader_epoch, isr.to_vec()), &name);
-            }
-            Observation::Down { .. } => {
-                let led = self.all.iter().filter(|(_, known)| known.leader == Some(who));
-                let led: Vec<_> = led.map(|(partition, known)| (*partition, known.epoch, known.isr.clone())).collect();
-                for (partition, epoch, isr) in led {
-                    self.change(at, partition, (None, epoch, isr), &name);
-                }
-            }
-            _ => {}
-        }
-    }
-
-    fn change(
-        &mut self,
-        at: Instant,
-        partition: TopicPartition,
-        (leader, epoch, isr): (Option<ProcessId>, i32, Vec<BrokerId>),
-        name: &impl Fn(ProcessId) -> String,
-    ) {
-        let start = self.start;
-        let known = self.all.entry(partition).or_insert_with(|| Partition { since: at, ..Partition::default() });
-        // A deposed leader goes on for a while.
-        if epoch < known.epoch || (leader, epoch, &isr) == (known.leader, known.epoch, &known.isr) {
-            return;
-        }
-        known.end(at, start, name);
-        (known.since, known.leader, known.epoch, known.isr) = (at, leader, epoch, isr);
-    }
-
-    /// How many partitions have fewer than `replicas` in sync, or nobody who leads.
-    pub(super) fn under_replicated(&self, replicas: u16) -> u64 {
-        let is_under = |known: &&Partition| known.leader.is_none() || known.isr.len() < usize::from(replicas);
-        self.all.values().filter(is_under).count() as u64
-    }
-
-    pub(super) fn finish(self, end: Instant, replicas: u16, name: impl Fn(ProcessId) -> String) -> Vec<PartitionLane> {
-        let start = self.start;
-        let lane = |(partition, mut known): (TopicPartition, Partition)| {
-            known.end(end, start, &name);
-            PartitionLane { name: partition.to_string(), replicas, leaders: known.past }
-        };
-        self.all.into_iter().map(lane).collect()
-    }
-}
-
-impl Partition {
-    fn end(&mut self, at: Instant, start: Instant, name: &impl Fn(ProcessId) -> String) {
-        if at <= self.since {
-            return;
-        }
-        self.past.push(Led {
-            from: seconds(self.since, start),
-            to: seconds(at, start),
-            leader: self.leader.map(name),
-            epoch: self.epoch,
-            isr: self.isr.iter().map(|broker| broker.0).collect(),
-        });
     }
 }
 

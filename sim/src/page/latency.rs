@@ -1,9 +1,13 @@
-//! How long producers waited, as the histogram that `histogram_quantile` of Prometheus wants.
+//! Producer latency as an OpenMetrics histogram.
+
+use std::fmt::Write as _;
 
 use models::observation::{Observation, Observed};
 use models::time::{Instant, Span};
 
-/// The upper bounds of the buckets, in seconds as they are written and in milliseconds.
+use super::openmetrics::decimal;
+
+/// Upper bounds of the buckets: the `le` label in seconds, and the same in milliseconds.
 const BOUNDS: [(&str, u64); 9] = [
     ("0.025", 25),
     ("0.05", 50),
@@ -15,18 +19,18 @@ const BOUNDS: [(&str, u64); 9] = [
     ("5.0", 5_000),
     ("30.0", 30_000),
 ];
-/// From one sample to the next.
+/// Interval between samples.
 const EVERY: Span = Span::from_secs(5);
 const NAME: &str = "faultline_producer_latency_seconds";
 
-/// All acknowledged records since the beginning, by how long they took.
+/// Totals since the start of the run.
 #[derive(Clone, Copy, Debug, Default)]
 struct Counts {
-    /// How many took no longer than each bound.
+    /// Acknowledged writes that took no longer than each bound.
     within: [u64; BOUNDS.len()],
     all: u64,
     sum: Span,
-    /// Records that were refused, or of which nobody knows.
+    /// Failed and indeterminate writes.
     failed: u64,
 }
 
@@ -34,12 +38,16 @@ struct Counts {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Latencies {
     now: Counts,
-    samples: Vec<(Instant, Counts)>,
+    /// Totals at each multiple of [`EVERY`] that has passed.
+    samples: Vec<Counts>,
 }
 
 impl Latencies {
-    /// Takes an observation.
     pub(super) fn observe(&mut self, seen: &Observed) {
+        // Samples continue through an outage, so that `rate()` shows zero instead of a gap.
+        while Instant::ZERO + EVERY * (self.samples.len() as u64) < seen.at {
+            self.samples.push(self.now);
+        }
         match &seen.what {
             Observation::SendOk { latency, .. } => {
                 let bounds = BOUNDS.iter().zip(&mut self.now.within);
@@ -48,40 +56,35 @@ impl Latencies {
                 self.now.sum += *latency;
             }
             Observation::SendFail { .. } | Observation::SendUnknown { .. } => self.now.failed += 1,
-            _ => return,
+            _ => {}
         }
-        let turn = |at: Instant| (at - Instant::ZERO).as_ns() / EVERY.as_ns();
-        self.samples.pop_if(|(at, _)| turn(*at) == turn(seen.at));
-        self.samples.push((seen.at, self.now));
     }
 
-    /// The samples in the OpenMetrics format; nothing if nobody wrote. Each series is a gauge: some readers take a histogram at one
-    /// moment only, and `histogram_quantile` asks for the label `le` alone.
+    /// Renders the histogram and the count of failed writes; nothing if no write completed.
     pub(super) fn text(&self) -> String {
-        if self.samples.is_empty() {
+        if self.now.all + self.now.failed == 0 {
             return String::new();
         }
-        let seconds = |span: Span| format!("{}.{:03}", span.as_ms() / 1_000, span.as_ms() % 1_000);
-        let series = |name: &str, value: &dyn Fn(&Counts) -> String| -> String {
-            let line = |(at, counts): &(Instant, Counts)| {
-                format!("{NAME}{name} {} {}\n", value(counts), seconds(*at - Instant::ZERO))
-            };
-            self.samples.iter().map(line).collect()
-        };
-        let family = |name: &str| format!("# TYPE {NAME}{name} gauge\n");
-        let mut out = family("_bucket");
-        for (index, (bound, _)) in BOUNDS.iter().enumerate() {
-            out += &series(&format!("_bucket{{le=\"{bound}\"}}"), &|counts| counts.within[index].to_string());
+        let samples = || (0..).map(|index| decimal(EVERY * index)).zip(self.samples.iter().chain([&self.now]));
+        // Writing to a string cannot fail.
+        let mut out = format!("# TYPE {NAME} histogram\n# UNIT {NAME} seconds\n");
+        for (at, counts) in samples() {
+            let bounds = BOUNDS.iter().map(|(bound, _)| *bound).zip(counts.within).chain([("+Inf", counts.all)]);
+            for (bound, count) in bounds {
+                let _ = writeln!(out, "{NAME}_bucket{{le=\"{bound}\"}} {count} {at}");
+            }
+            let _ = writeln!(out, "{NAME}_count {} {at}\n{NAME}_sum {} {at}", counts.all, decimal(counts.sum));
         }
-        out += &series("_bucket{le=\"+Inf\"}", &|counts| counts.all.to_string());
-        out += &(family("_count") + &series("_count", &|counts| counts.all.to_string()));
-        out += &(family("_sum") + &series("_sum", &|counts| seconds(counts.sum)));
-        out + &family("_failed") + &series("_failed", &|counts| counts.failed.to_string())
+        let _ = writeln!(out, "# TYPE {NAME}_failed gauge");
+        for (at, counts) in samples() {
+            let _ = writeln!(out, "{NAME}_failed {} {at}", counts.failed);
+        }
+        out
     }
 }
 
 #[test]
-fn records_stand_in_every_bucket_that_holds_them() {
+fn a_write_counts_in_every_bucket_that_holds_it() {
     use models::id::{ProcessId, Topic, TopicPartition, ValueId};
     use models::kafka::config::Acks;
     let mut latencies = Latencies::default();
@@ -94,13 +97,14 @@ fn records_stand_in_every_bucket_that_holds_them() {
         latencies.observe(&Observed { at, process: ProcessId(0), incarnation: 1, what });
     }
     let text = latencies.text();
+    assert!(text.starts_with(&format!("# TYPE {NAME} histogram\n")), "{text}");
     for line in [
-        "_bucket{le=\"0.05\"} 1 2.000",
-        "_bucket{le=\"0.1\"} 2 2.000",
-        "_bucket{le=\"30.0\"} 2 7.000",
-        "_sum 60.120 7.000",
+        "_bucket{le=\"0.05\"} 1 5.000",
+        "_bucket{le=\"0.1\"} 2 5.000",
+        "_bucket{le=\"30.0\"} 2 10.000",
+        "_sum 60.120 10.000",
     ] {
         assert!(text.contains(&format!("{NAME}{line}\n")), "{line} is missing in\n{text}");
     }
-    assert!(text.ends_with("_failed 0 7.000\n"), "{text}");
+    assert!(text.ends_with("_failed 0 10.000\n"), "{text}");
 }

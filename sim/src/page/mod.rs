@@ -1,17 +1,24 @@
-//! A run as a page to look at: one file without links to anything else.
+//! HTML report of a run, as one self-contained file.
 //!
-//! [`Collector`] watches a run and keeps what the page draws: [`lanes`] of processes and partitions, [`series`] by the second. [`html`]
-//! puts that as JSON into the page, whose script draws it. Names that users choose reach the page as JSON strings and the reader as text
-//! nodes, never as markup. [`export`] writes the same for other tools, and [`sheet`] is the page of many runs.
+//! [`Collector`] observes a run and builds a [`Page`]. [`html`] embeds that as JSON next to the scripts that draw it. Names
+//! chosen by users reach the page as JSON strings and the DOM as text nodes, never as markup. [`export`] writes the same
+//! data for other tools, and [`sheet`] is the report of many runs.
 
 mod collector;
 mod data;
 pub mod export;
+mod faults;
+mod kraft_metrics;
 mod lanes;
 mod latency;
 mod messages;
+mod mirrors;
+mod openmetrics;
+mod partitions;
 mod series;
+mod service;
 pub mod sheet;
+mod writes;
 
 pub use collector::Collector;
 pub use data::{Breach, Cause, Command, Page};
@@ -25,10 +32,10 @@ use models::observation::Observed;
 use models::time::{Instant, Span};
 use std::ops::ControlFlow;
 
-/// Adds what led to the first breach, if there is one, and the messages around the moments that matter. `run` is the same run, which has not
-/// begun.
+/// Adds the causal chain of the first violation, if any, and the messages around it and around each fault. `run` is a
+/// fresh copy of the same run.
 pub fn look_into(page: Page, plan: &Plan, mut run: Run) -> Page {
-    // What lies before the first of these moments is the start-up of a sound cluster. That is gone through once.
+    // Both passes share the run up to the first moment of interest.
     let begin = moments(plan, &page).into_iter().min().unwrap_or(run.start());
     let before = Instant::ZERO + (begin - Instant::ZERO).saturating_sub(messages::AROUND.0);
     run.advance_to(before, &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
@@ -36,7 +43,7 @@ pub fn look_into(page: Page, plan: &Plan, mut run: Run) -> Page {
     Page { messages: messages::messages(run, &moments(plan, &page)), ..page }
 }
 
-/// What led to the first breach of a failing run since `begin`.
+/// Returns the causal chain of a failing run's first violation, from `begin` on.
 fn causes(page: &Page, run: &Run, begin: Instant) -> Vec<Cause> {
     let start = run.start();
     let breach = match &page.broken[..] {
@@ -55,8 +62,7 @@ fn causes(page: &Page, run: &Run, begin: Instant) -> Vec<Cause> {
     links.map(cause).collect()
 }
 
-/// The moments at which faults begin and end, and that of the first breach or else of what the causes end in: around them pages show
-/// messages.
+/// Returns the times around which messages are shown: start and end of each fault, and the first violation or loss.
 fn moments(plan: &Plan, page: &Page) -> Vec<Instant> {
     let start = Instant::ZERO + plan.scenario.phases.warm_up;
     let faults = plan.schedule.faults.iter().flat_map(|timed| [start + timed.at, start + timed.last_event()]);
@@ -65,7 +71,7 @@ fn moments(plan: &Plan, page: &Page) -> Vec<Instant> {
     faults.chain(breach).collect()
 }
 
-/// The page of a run.
+/// Renders the page as one self-contained HTML file.
 ///
 /// # Panics
 /// Never: everything in a page can be written as JSON.
@@ -73,6 +79,11 @@ pub fn html(page: &Page) -> String {
     let parts = [
         ("{{uplot.css}}", include_str!("vendor/uPlot.min.css")),
         ("{{uplot.js}}", include_str!("vendor/uPlot.iife.min.js")),
+        ("{{run.css}}", include_str!("run.css")),
+        ("{{states.js}}", include_str!("states.js")),
+        ("{{network.js}}", include_str!("network.js")),
+        ("{{topology.js}}", include_str!("topology.js")),
+        ("{{charts.js}}", include_str!("charts.js")),
         ("{{paint.js}}", include_str!("paint.js")),
         ("{{page.js}}", include_str!("page.js")),
     ];
@@ -80,13 +91,13 @@ pub fn html(page: &Page) -> String {
     filled(include_str!("page.html"), &parts, &data)
 }
 
-/// A template with its parts, and with data as JSON.
+/// Fills a template with its parts and its JSON data.
 fn filled(template: &str, parts: &[(&str, &str)], data: &str) -> String {
     // Within a script element only `<` could end it, or begin a comment.
     let data = data.replace('<', "\\u003c");
     let common = [("{{page.css}}", include_str!("page.css")), ("{{common.js}}", include_str!("common.js"))];
     let mut out = template.to_owned();
-    // Data comes last, so that nothing is looked for in what users have written.
+    // Data comes last, so that placeholders in users' text are not expanded.
     for (place, text) in parts.iter().copied().chain(common).chain([("{{data}}", data.as_str())]) {
         let at = out.find(place).expect("the template has a place for every part");
         out.replace_range(at..at + place.len(), text);

@@ -1,19 +1,25 @@
 "use strict";
 (() => {
-  const { data: run, by, make, colour, commands, head, oneStop } = faultline;
-  const moment = (at) => `${at < 0 ? "\u2212" : "+"}${Math.abs(at).toFixed(3)}`;
+  const { data: run, by, make, commands, head, oneStop, states } = faultline;
+  const { moment } = states;
 
   const ROW = 18;
-  /** When a law was broken; or else, where only an expectation was, the loss that its chain of causes ends in. */
+  /** Times of violations; if only an expectation failed, the time of the loss that the causal chain ends in. */
   const turns = run.broken.length > 0 ? run.broken : run.causes.slice(-1).map((cause) => ({ at: cause.to }));
-  const STATES = [
-    ["up", "up"], ["leading", "leads, or is the active controller"], ["looking", "looks for a leader, or waits"],
-    ["paused", "stands still"], ["down", "down"], ["lost", "session expired, or too few in sync"], ["fault", "fault"],
-  ];
 
-  // ---- What is looked at
+  // ---- View
 
-  const view = { from: run.from, to: run.to, at: null, chosen: 0 };
+  /** Returns the time that the page opens at: the violation, or else the middle of the longest disruption. */
+  const opening = () => {
+    // Just before the violation, since a run that stops there has no state after it.
+    if (turns.length > 0) return Math.max(turns[0].at - 0.001, run.from);
+    const stalls = run.lanes.flatMap((lane) => lane.states.filter((one) => one.state === "unavailable" || one.state === "degraded"));
+    const during = states.union(run.faults).flatMap((fault) =>
+      stalls.map((stall) => ({ from: Math.max(stall.from, fault.from), to: Math.min(stall.to, fault.to) })).filter((one) => one.from < one.to));
+    const [longest] = (during.length > 0 ? during : [...run.faults]).sort((a, b) => b.to - b.from - (a.to - a.from));
+    return longest ? (longest.from + longest.to) / 2 : Math.min(0, run.to);
+  };
+  const view = { from: run.from, to: run.to, at: opening(), chosen: 0 };
   const listeners = [];
   let due = false;
   const redraw = () => {
@@ -36,7 +42,7 @@
     const step = (view.to - view.from) * share;
     look(view.from + step, view.to + step);
   };
-  /** Brings a moment into the middle, closer than the whole run. */
+  /** Centres the view and the cursor on a time, zooming in to 30 s at most. */
   const goTo = (at) => {
     const half = Math.min((view.to - view.from) / 2, 15);
     view.at = at;
@@ -48,11 +54,21 @@
   // ---- Rows
 
   let rows = [];
-  const isClient = (lane) => lane.kind === "producer" || lane.kind === "consumer" || lane.kind === "client";
+  const isClient = (lane) => ["producer", "consumer", "admin", "client"].includes(lane.kind);
+  /** Rows of faults that do not overlap. Faults with the same start and end, such as the hosts of a site, share a bar. */
+  const faultRows = [];
+  for (const fault of run.faults) {
+    const same = run.faults.filter((other) => other.from === fault.from && other.to === fault.to);
+    if (same[0] !== fault) continue;
+    const more = same.length > 1 ? ` and ${same.length - 1} more` : "";
+    const bar = { from: fault.from, to: fault.to, labels: [`${fault.text}${more}`, `${fault.name}${more}`] };
+    const row = faultRows.find(({ faults }) => faults.at(-1).to < bar.from);
+    if (row) row.faults.push(bar); else faultRows.push({ faults: [bar] });
+  }
   const choose = () => {
     const words = by("filter").value.toLowerCase().split(/\s+/).filter(Boolean);
     const fits = (text) => words.every((word) => text.toLowerCase().includes(word));
-    rows = [{ site: "seconds", isAxis: true }];
+    rows = [{ site: "seconds", isAxis: true }, ...faultRows];
     const sites = [...new Set(run.lanes.map((lane) => lane.site))];
     for (const site of sites) {
       const own = run.lanes.map((lane, index) => ({ lane, index })).filter(({ lane }) =>
@@ -67,12 +83,14 @@
       rows.push(...own.map((partition) => ({ partition })));
     }
     view.chosen = Math.min(view.chosen, Math.max(rows.length - 1, 0));
-    by("names").replaceChildren(...rows.map((row) =>
-      make("div", row.site
-        ? { className: "site", textContent: row.site }
-        : row.lane
-          ? { textContent: row.lane.name, title: `${row.lane.name} on ${row.lane.host}` }
-          : { textContent: row.partition.name, title: row.partition.name })));
+    const label = (row) => {
+      if (row.site) return { className: "heading", textContent: row.site };
+      if (row.faults) return { textContent: row === faultRows[0] ? "faults" : "" };
+      if (row.lane) return { textContent: row.lane.name, title: `${row.lane.name} on ${row.lane.host}` };
+      return { textContent: row.partition.name, title: row.partition.name };
+    };
+    by("names").replaceChildren(...rows.map((row) => make("div", label(row))));
+    say();
     redraw();
   };
 
@@ -80,7 +98,7 @@
 
   const canvas = by("canvas");
   const at = (x) => view.from + (x / canvas.clientWidth) * (view.to - view.from);
-  const { during, messagesIn, paint } = faultline.painter(run, turns, canvas, ROW);
+  const { messagesIn, paint, step } = faultline.painter(run, turns, canvas, ROW);
   const lanes = by("lanes");
   const isPrinted = matchMedia("print");
   let marked = null;
@@ -96,41 +114,38 @@
   listeners.push(drawLanes);
   lanes.addEventListener("scroll", redraw);
   isPrinted.addEventListener("change", drawLanes);
-  /** Another row; below the axis, which stays where it is. */
+  /** Selects a row and scrolls it into view below the sticky axis. */
   const chooseRow = (row) => {
     view.chosen = Math.min(Math.max(row, 0), rows.length - 1);
     const [top, room] = [view.chosen * ROW, lanes.clientHeight];
     lanes.scrollTop = Math.min(Math.max(lanes.scrollTop, top + ROW - room), Math.max(top - ROW, 0));
   };
 
-  /** What the chosen row does at the moment under the cursor. */
+  /** Describes the selected row at the cursor. */
   const say = () => {
     const row = rows[view.chosen];
-    if (view.at === null || !row) return;
+    if (!row) return;
     const parts = [`${moment(view.at)} s`];
-    const find = (stretches) => {
-      const found = stretches[during(stretches, view.at)];
-      return found && found.from <= view.at ? found : null;
-    };
+    const find = (stretches) => states.find(stretches, view.at);
     const span = (one) => `${moment(one.from)} to ${moment(one.to)}`;
     if (row.lane) {
       const state = find(row.lane.states);
       parts.push(`${row.lane.name} on ${row.lane.host}`);
-      if (state) parts.push(`${[state.state, state.more].filter(Boolean).join(", ")} (${span(state)})`);
+      if (state) parts.push(`${states.describe(state) || "healthy"} (${span(state)})`);
       const session = find(row.lane.session);
-      if (session && session.state !== "none") parts.push(`session ${session.state}`);
-      // From afar these would be any three.
+      if (session && states.describe(session)) parts.push(states.describe(session));
+      // When zoomed out, only messages close to the cursor are relevant.
       const near = Math.min((view.to - view.from) / 10, 1);
       const far = ([at]) => Math.abs(at - view.at);
       const isOwn = ([, , from, to]) => from === row.index || to === row.index;
       parts.push(...messagesIn(view.at - near, view.at + near, isOwn).sort((a, b) => far(a) - far(b)).slice(0, 3).map(([at, came, from, to, name]) =>
-        `${run.messages.names[name]} from ${run.lanes[from].name} to ${run.lanes[to].name}, sent ${moment(at)}, ${came === null ? "not arrived soon" : `came ${moment(came)}`}`));
+        `${run.messages.names[name]} from ${run.lanes[from].name} to ${run.lanes[to].name}, sent ${moment(at)}, ${came === null ? "not delivered within 1 s" : `delivered ${moment(came)}`}`));
     } else if (row.partition) {
       const led = find(row.partition.leaders);
       parts.push(row.partition.name);
       if (led) parts.push(`${led.leader || "no leader"}, epoch ${led.epoch}, ISR ${led.isr.join(", ")} (${span(led)})`);
     }
-    const faults = run.faults.filter((fault) => fault.from <= view.at && view.at < fault.to);
+    const faults = run.faults.filter((fault) => states.isActive(fault, view.at));
     parts.push(...faults.map((fault) => `${fault.name}: ${fault.text}`));
     by("here").textContent = parts.join(" \u00b7 ");
   };
@@ -163,7 +178,7 @@
   canvas.addEventListener("keydown", (event) => {
     const keys = {
       ArrowLeft: () => pan(-0.1), ArrowRight: () => pan(0.1),
-      "+": () => zoom(0.7, view.at ?? undefined), "=": () => zoom(0.7, view.at ?? undefined), "-": () => zoom(1 / 0.7, view.at ?? undefined),
+      "+": () => zoom(0.7, view.at), "=": () => zoom(0.7, view.at), "-": () => zoom(1 / 0.7, view.at),
       Home: () => look(run.from, run.to),
       ArrowUp: () => chooseRow(view.chosen - 1),
       ArrowDown: () => chooseRow(view.chosen + 1),
@@ -172,63 +187,32 @@
     if (!act) return;
     event.preventDefault();
     act();
-    view.at = Math.min(Math.max(view.at ?? (view.from + view.to) / 2, view.from), view.to);
+    view.at = Math.min(Math.max(view.at, view.from), view.to);
     say();
     redraw();
   });
 
-  // ---- Curves
+  // ---- Topology, cursor and charts
 
-  let moving = false;
-  /** What a curve shows from the end of the start-up on, if that is one value all the time. */
-  const constant = ({ at }, { values }) => {
-    const run = values.filter((value, index) => at[index] > 0 && value !== null);
-    return run.length > 0 && run.every((value) => value === run[0]) ? run[0] : null;
+  const moveCursor = (to) => {
+    view.at = Math.min(Math.max(to, run.from), run.to);
+    say();
+    redraw();
   };
-  const isFlat = (plot) => plot.curves.every((curve) => constant(plot, curve) !== null);
-  const drawable = run.plots.filter((plot) => plot.at.length > 1);
-  const flat = drawable.filter(isFlat).map((plot) => `${plot.title}: ${plot.curves.map((curve) => constant(plot, curve)).join(", ")}`);
-  by("flat").textContent = flat.length > 0 ? `The same all the time: ${flat.join("; ")}.` : "";
-  const plots = drawable.filter((plot) => !isFlat(plot)).map((plot) => {
-    // A line along the bottom would only hide the others.
-    const curves = plot.curves.filter((curve) => constant(plot, curve) !== 0);
-    const figure = make("figure", {}, make("figcaption", { textContent: `${plot.title}, ${plot.unit}` }));
-    by("plots").append(figure);
-    const axis = { stroke: () => colour("faint"), grid: { stroke: () => colour("rule"), width: 1 }, ticks: { stroke: () => colour("rule") }, font: "11px system-ui" };
-    const drawn = new uPlot({
-      width: figure.clientWidth || 400,
-      height: 130,
-      cursor: { sync: { key: "run" }, drag: { x: true, y: false } },
-      scales: { x: { time: false, min: run.from, max: run.to }, y: { range: (_, low, high) => [Math.min(low ?? 0, 0), Math.max(high ?? 1, 1) * 1.05] } },
-      axes: [{ ...axis, size: 24 }, { ...axis, size: 52 }],
-      series: [{ label: "seconds", value: (_, value) => (value === null ? "" : moment(value)) },
-        ...curves.map((curve) => ({ label: curve.name, stroke: () => colour(`curve-${plot.curves.indexOf(curve) % 3}`), width: 1.5, spanGaps: false }))],
-      hooks: {
-        setScale: [(one, key) => {
-          if (key === "x" && !moving) look(one.scales.x.min, one.scales.x.max);
-        }],
-      },
-    }, [plot.at, ...curves.map((curve) => curve.values)], figure);
-    return { drawn, figure };
-  });
+  const topology = faultline.topology(run);
+  const charts = faultline.charts(run, turns, { look, moveCursor, tickStep: step });
+  const slider = by("cursor");
+  slider.oninput = () => moveCursor(Number(slider.value));
   listeners.push(() => {
-    moving = true;
-    plots.forEach(({ drawn }) => {
-      const { min, max } = drawn.scales.x;
-      if (min !== view.from || max !== view.to) drawn.setScale("x", { min: view.from, max: view.to });
-    });
-    // uPlot tells of a new scale in a microtask.
-    queueMicrotask(() => { moving = false; });
+    Object.assign(slider, { min: view.from, max: view.to, value: view.at, ariaValueText: `${moment(view.at)} s` });
+    topology.draw(view.at);
+    charts.draw(view);
   });
 
-  // ---- Words
+  // ---- Text
 
   head(run);
-  by("legend").append(...STATES.map(([name, text]) => {
-    const patch = make("i", {});
-    patch.style.background = `var(--${name})`;
-    return make("li", {}, patch, text);
-  }));
+  by("legend").append(...states.legend(run));
   const first = turns[0];
   by("story").append(...run.story.map((line) => {
     const item = make("button", { type: "button", onclick: () => goTo(line.at) },
@@ -237,10 +221,10 @@
     return make("li", { className: near ? "near" : "" }, item);
   }));
   oneStop(by("story"));
-  // What comes before the first fault is the start-up of a sound cluster.
+  // Skip the events of the warm-up.
   const begin = run.faults.length > 0 ? Math.min(...run.faults.map((fault) => fault.from)) : run.from;
-  const opening = by("story").children[run.story.findIndex((line) => line.at >= begin)];
-  if (opening) by("story").scrollTop = opening.getBoundingClientRect().top - by("story").getBoundingClientRect().top;
+  const firstEvent = by("story").children[run.story.findIndex((line) => line.at >= begin)];
+  if (firstEvent) by("story").scrollTop = firstEvent.getBoundingClientRect().top - by("story").getBoundingClientRect().top;
   by("led").hidden = run.causes.length === 0;
   by("causes").append(...run.causes.map((cause) => {
     const [sender, lane] = [cause.sender, cause.lane].map((index) => (index === null ? "" : run.lanes[index].name));
@@ -250,9 +234,9 @@
   }));
   oneStop(by("causes"));
   by("faults").append(...(run.faults.length > 0 ? run.faults.map((fault) =>
-    make("li", {}, make("button", { type: "button", onclick: () => { view.at = fault.from; look(fault.from - 5, fault.to + 5); redraw(); } },
-      make("time", { textContent: `${moment(fault.from)} to ${moment(fault.to)}` }), make("span", { textContent: fault.name }), make("span", { textContent: fault.text }))))
-    : [make("li", { textContent: "none" })]));
+    make("li", {}, make("button", { type: "button", onclick: () => { look(fault.from - 5, fault.to + 5); moveCursor(fault.from); } },
+      make("time", { textContent: `${moment(fault.from)} to ${fault.open ? "the end" : moment(fault.to)}` }), make("span", { textContent: fault.name }), make("span", { textContent: fault.text }))))
+    : [make("li", { textContent: "None." })]));
   oneStop(by("faults"));
   by("commands").append(...commands(run.commands));
 
@@ -262,17 +246,23 @@
   by("in").onclick = () => zoom(0.5);
   by("out").onclick = () => zoom(2);
   by("breach").hidden = !first;
-  if (run.broken.length === 0) by("breach").textContent = "To the loss";
+  if (run.broken.length === 0) by("breach").textContent = "Go to data loss";
   by("breach").onclick = () => goTo(first.at);
   by("filter").oninput = choose;
   by("partitions").onchange = choose;
   by("clients").onchange = choose;
-  new ResizeObserver(() => {
-    plots.forEach(({ drawn, figure }) => drawn.setSize({ width: figure.clientWidth, height: 130 }));
+  // The canvas is narrower than the page while the lanes have a scroll bar.
+  const resize = new ResizeObserver(() => {
+    const box = canvas.getBoundingClientRect();
+    const gutter = Math.round(box.left - by("plots").getBoundingClientRect().left);
+    charts.resize(gutter, Math.round(box.width));
+    by("scrubber").style.width = `${gutter + box.width}px`;
+    topology.layout();
     redraw();
-  }).observe(document.body);
+  });
+  resize.observe(canvas);
   matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => {
-    plots.forEach(({ drawn }) => drawn.redraw());
+    charts.repaint();
     redraw();
   });
   choose();

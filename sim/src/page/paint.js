@@ -1,34 +1,25 @@
 "use strict";
-/**
- * Draws the rows of a run: what processes and partitions did, faults over them, messages as arrows between them. At `turns` something broke.
- */
+/** Draws the swimlanes: states of processes and partitions, faults, and messages as arrows. `turns` are times of violations. */
 faultline.painter = (run, turns, canvas, ROW) => {
-  const { colour } = faultline;
-  /** More messages at once are a grey mass. */
+  const { colour, states } = faultline;
+  const { first } = states;
+  /** More arrows than this are unreadable, so none are drawn. */
   const MOST_MESSAGES = 600;
-  /** What is on its way for longer than this is told of by its sender's row. */
+  /** In a view of more seconds than this, arrows would collapse into vertical lines. */
+  const LONGEST_VIEW = 15;
+  /** Seconds for which a message is followed after it was sent. */
   const SOON = 1;
-  /** Pixels: what is narrower shares a column of so many with its neighbours. */
+  /** Width in pixels of the columns that narrower intervals are merged into. */
   const GRAIN = 3;
   const { names: said, sent } = run.messages;
   const leaders = [...new Set(run.partitions.flatMap((one) => one.leaders.map((led) => led.leader)))].filter(Boolean).sort();
   const shades = new Map(leaders.map((leader, index) => [leader, `hsl(${(index * 137) % 360} 45% 48%)`]));
-  const NAMES = ["up", "leading", "following", "looking", "controller", "down", "paused", "waiting", "lost", "fault", "ink", "paper",
-    "mark", "faint"];
+  /** Intervals in which each lane is affected by some fault. */
+  const affected = run.lanes.map((_, lane) => states.union(run.faults.filter((fault) => fault.lanes.includes(lane))));
 
-  /** The first of these for which something holds that holds for all later ones too. */
-  const first = (list, holds) => {
-    let low = 0;
-    let high = list.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (holds(list[middle])) high = middle; else low = middle + 1;
-    }
-    return low;
-  };
-  /** The stretch of a row that holds a moment. */
+  /** Returns the index of the first interval that ends after a time. */
   const during = (stretches, moment) => first(stretches, (one) => one.to > moment);
-  /** The messages that are sent or come while `from` to `to` is looked at, of those that are wanted; all up to `most`. */
+  /** Returns up to `most` wanted messages that are in flight between `from` and `to`. */
   const messagesIn = (from, to, isWanted, most = Infinity) => {
     const found = [];
     for (let i = first(sent, ([at]) => at >= from - SOON); i < sent.length && sent[i][0] <= to && found.length < most; i += 1) {
@@ -36,7 +27,7 @@ faultline.painter = (run, turns, canvas, ROW) => {
     }
     return found;
   };
-  /** The distance between marks of the axis: 1, 2 or 5 of some power of ten, wide enough for its number. */
+  /** Returns the seconds between axis ticks: 1, 2 or 5 times a power of ten, with room for a label. */
   const step = (span, width) => {
     const least = span / (width / 60);
     const power = 10 ** Math.floor(Math.log10(least));
@@ -49,7 +40,7 @@ faultline.painter = (run, turns, canvas, ROW) => {
     return 0.2126 * red + 0.7152 * green + 0.0722 * blue > 0.18 ? "#000" : "#fff";
   };
 
-  /** Draws what can be seen of the rows when `top` pixels of them are scrolled away and `height` fit. */
+  /** Draws the visible rows: `height` pixels, starting `top` pixels down. */
   const paint = (view, rows, top, height) => {
     const width = canvas.clientWidth;
     const scale = window.devicePixelRatio || 1;
@@ -63,12 +54,11 @@ faultline.painter = (run, turns, canvas, ROW) => {
     pen.clearRect(0, 0, width, height);
     pen.font = "11px system-ui, sans-serif";
     pen.textBaseline = "middle";
-    const colours = Object.fromEntries(NAMES.map((name) => [name, colour(name)]));
     const x = (moment) => ((moment - view.from) / (view.to - view.from)) * width;
     const rowOf = new Map(rows.map((row, index) => [row.index, index]));
     const middle = (lane) => (rowOf.get(lane) + 0.5) * ROW;
 
-    /** The colour of a column is that of the first stretch in it, or of the first grave one. */
+    /** Draws intervals as bars. A merged column takes the colour of its first grave interval, or else of its first. */
     const bars = (stretches, y, thick, fill, isGrave, words) => {
       const texts = [];
       let [column, drawn] = [null, { from: 0, to: 0, shade: null }];
@@ -111,51 +101,49 @@ faultline.painter = (run, turns, canvas, ROW) => {
 
     const axis = (y) => {
       const apart = step(view.to - view.from, width);
-      pen.fillStyle = colours.mark;
+      pen.fillStyle = colour("mark");
       pen.fillRect(0, y, width, ROW);
-      pen.fillStyle = colours.faint;
+      pen.fillStyle = colour("faint");
       for (let mark = Math.ceil(view.from / apart); mark * apart < view.to; mark += 1) {
         pen.fillRect(x(mark * apart), y + ROW - 4, 1, 4);
-        pen.fillText(`${Number((mark * apart).toPrecision(12))}`, x(mark * apart) + 3, y + ROW / 2);
+        const label = `${Number((mark * apart).toPrecision(12))}`;
+        const [left, long] = [x(mark * apart), pen.measureText(label).width];
+        if (left > long / 2 && left + long / 2 < width) pen.fillText(label, left - long / 2, y + ROW / 2 - 1);
       }
     };
-    const session = { connected: null, disconnected: colours.waiting, expired: colours.lost, none: null };
-    const isDown = (one) => one.state === "down" || one.state === "paused";
-    const drawLane = (lane, y) => {
-      const words = (one) => (one.state === "up" || one.state === "following" ? "" : [one.state, one.more].filter(Boolean).join(", "));
-      bars(lane.states, y + 2, 11, (one) => colours[one.state], isDown, words);
-      bars(lane.session, y + 14, 3, (one) => session[one.state], (one) => one.state === "expired");
+    const GRAVE = new Set(["down", "paused", "unavailable", "degraded", "expired", "fenced"]);
+    const isGrave = (one) => GRAVE.has(one.state);
+    const fill = (one) => states.colourOf(one) && colour(states.colourOf(one));
+    const drawLane = ({ lane, index }, y) => {
+      pen.fillStyle = colour("shade");
+      affected[index].forEach(({ from, to }) => pen.fillRect(x(from), y, x(to) - x(from), ROW));
+      bars(lane.states, y + 2, 13, fill, isGrave, (one) => (one.state === "following" ? "" : states.describe(one)));
+      bars(lane.session, y + 14, 4, fill, isGrave);
     };
     const drawPartition = ({ leaders: led, replicas }, y) => {
       const isUnder = (one) => one.isr.length < replicas;
-      bars(led, y + 2, 14, (one) => (one.leader ? shades.get(one.leader) : colours.down), (one) => !one.leader,
+      bars(led, y + 2, 14, (one) => (one.leader ? shades.get(one.leader) : colour("down")), (one) => !one.leader,
         (one) => `${one.leader || "no leader"}, ISR ${one.isr.join(" ")}`);
-      bars(led, y + 14, 3, (one) => (isUnder(one) ? colours.lost : null), isUnder);
+      bars(led, y + 14, 3, (one) => (isUnder(one) ? colour("unavailable") : null), isUnder);
     };
 
-    const drawFaults = () => {
-      let written = 0;
-      for (const fault of run.faults) {
-        if (fault.to < view.from || fault.from > view.to) continue;
-        const left = Math.max(x(fault.from), 0);
-        const long = Math.max(Math.min(x(fault.to), width) - left, 1);
-        pen.fillStyle = colours.fault;
-        pen.globalAlpha = 0.22;
-        for (const lane of fault.lanes) {
-          if (rowOf.has(lane)) pen.fillRect(left, rowOf.get(lane) * ROW, long, ROW);
-        }
-        pen.globalAlpha = 1;
-        pen.fillRect(left, top, 1, height);
-        // Names of faults that begin together would lie over one another; the list below has them all.
-        if (left >= written) {
-          pen.fillText(fault.name, left + 6, top + ROW * 1.5);
-          written = left + 12 + pen.measureText(fault.name).width;
-        }
-      }
-    };
+    /** Draws a row of faults. A label that does not fit into its bar goes beside it, if there is room. */
+    const drawFaults = (faults, y) => faults.forEach((fault, index) => {
+      if (fault.to < view.from || fault.from > view.to) return;
+      const left = Math.max(x(fault.from), 0);
+      const right = Math.max(Math.min(x(fault.to), width), left + 2);
+      pen.fillStyle = colour("fault");
+      pen.fillRect(left, y + 2, right - left, 14);
+      const next = index + 1 < faults.length ? Math.min(x(faults[index + 1].from), width) : width;
+      const fitting = (room) => fault.labels.find((label) => pen.measureText(label).width + 8 < room);
+      const inside = fitting(right - left);
+      if (inside) pen.fillStyle = legibleOn(colour("fault"));
+      pen.fillText(inside ?? fitting(next - right) ?? "", (inside ? left : right) + 4, y + ROW / 2 + 0.5);
+    });
 
-    /** Arrows from senders to receivers; what did not come ends half-way, with a cross. */
+    /** Draws arrows from senders to receivers. A message that did not arrive ends half-way, with a cross. */
     const drawMessages = () => {
+      if (view.to - view.from > LONGEST_VIEW) return;
       const shown = messagesIn(view.from, view.to, ([, , from, to]) => rowOf.has(from) && rowOf.has(to), MOST_MESSAGES + 1);
       if (shown.length > MOST_MESSAGES) return;
       pen.lineWidth = 1;
@@ -165,7 +153,7 @@ faultline.painter = (run, turns, canvas, ROW) => {
         const left = x(at);
         const right = came === null ? left + 14 : Math.max(x(came), left + 0.5);
         const end = came === null ? (y + goal) / 2 : goal;
-        pen.strokeStyle = came === null ? colours.lost : colours.ink;
+        pen.strokeStyle = came === null ? colour("unavailable") : colour("ink");
         pen.fillStyle = pen.strokeStyle;
         pen.beginPath();
         pen.moveTo(left, y);
@@ -190,10 +178,10 @@ faultline.painter = (run, turns, canvas, ROW) => {
       pen.globalAlpha = 1;
     };
 
-    /** The messages that led to the breach, as arrows from the sender's row to the receiver's. */
+    /** Draws the causal chain of the violation as arrows from the sender's row to the receiver's. */
     const drawCauses = () => {
-      pen.strokeStyle = colours.ink;
-      pen.fillStyle = colours.ink;
+      pen.strokeStyle = colour("ink");
+      pen.fillStyle = colour("ink");
       for (const cause of run.causes) {
         const sender = cause.sender ?? cause.lane;
         if (cause.to < view.from || cause.from > view.to || !rowOf.has(cause.lane) || !rowOf.has(sender)) continue;
@@ -213,23 +201,23 @@ faultline.painter = (run, turns, canvas, ROW) => {
     rows.slice(0, Math.ceil((top + height) / ROW)).forEach((row, index) => {
       const y = index * ROW;
       if (y + ROW <= top || row.isAxis) return;
-      if (row.lane) drawLane(row.lane, y);
+      if (row.lane) drawLane(row, y);
+      else if (row.faults) drawFaults(row.faults, y);
       else if (row.partition) drawPartition(row.partition, y);
       else {
-        pen.fillStyle = colours.mark;
+        pen.fillStyle = colour("mark");
         pen.fillRect(0, y, width, ROW);
       }
     });
-    drawFaults();
-    pen.fillStyle = colours.ink;
-    turns.forEach(({ at }, index) => pen.fillRect(x(at) - 1, top, index === 0 ? 3 : 1, height));
+    pen.fillStyle = colour("ink");
+    turns.forEach(({ at }, index) => pen.fillRect(x(at) - 1, top, index === 0 ? 2 : 1, height));
     drawMessages();
     drawCauses();
-    if (view.at !== null) {
-      pen.fillStyle = colours.ink;
-      pen.fillRect(x(view.at), top, 1, height);
-    }
+    pen.fillStyle = colour("ink");
+    pen.globalAlpha = 0.6;
+    pen.fillRect(x(view.at), top, 1, height);
+    pen.globalAlpha = 1;
     axis(top);
   };
-  return { during, messagesIn, paint };
+  return { messagesIn, paint, step };
 };

@@ -1,13 +1,6 @@
 "use strict";
 (() => {
-  const { data: sheet, by, make, rich, colour, commands, head } = faultline;
-  const SVG = "http://www.w3.org/2000/svg";
-  const draw = (tag, attributes, text) => {
-    const element = document.createElementNS(SVG, tag);
-    Object.entries(attributes).forEach(([name, value]) => element.setAttribute(name, value));
-    if (text !== undefined) element.textContent = text;
-    return element;
-  };
+  const { data: sheet, by, make, svg: draw, rich, colour, commands, head } = faultline;
   const percent = (share) => `${(share * 100).toFixed(share > 0 && share < 0.1 ? 1 : 0)} %`;
   const heading = (title) => make("h2", {}, ...rich(title));
   const redrawn = [];

@@ -1,0 +1,106 @@
+// Types for checking the page's scripts with `tsc`. The data types mirror `data.rs`, which documents the fields.
+/// <reference types="uplot" />
+
+interface Interval { from: number; to: number }
+interface Stretch extends Interval { state: string; more: string }
+
+interface Lane {
+  name: string;
+  host: string;
+  host_id: number;
+  site: string;
+  kind: string;
+  states: Stretch[];
+  session: Stretch[];
+  leader_counts: [at: number, count: number][];
+}
+
+type LinkEffect = "cut" | "filtered" | "slow";
+
+interface NetworkFault {
+  kind: LinkEffect;
+  label: string;
+  paths: [from: number[], to: number[]][];
+  flap: [down: number, up: number] | null;
+}
+
+interface FaultBand extends Interval {
+  name: string;
+  text: string;
+  open: boolean;
+  lanes: number[];
+  network: NetworkFault | null;
+}
+
+interface Curve { name: string; tone: string | null; values: (number | null)[] }
+interface Points { name: string; tone: string; values: [at: number, value: number][] }
+
+interface Plot {
+  title: string;
+  label: string;
+  unit: string;
+  scale: "linear" | "rate" | "stacked" | "log";
+  at: number[];
+  curves: Curve[];
+  points: Points[];
+}
+
+interface Run extends Interval {
+  faults: FaultBand[];
+  links: { from: string; to: string; delay_ms: number }[];
+  lanes: Lane[];
+  plots: Plot[];
+}
+
+/** Visible time range, and the time under the cursor. */
+interface View extends Interval { at: number }
+
+/** Disturbance of the packets in one direction. */
+interface Disturbance { kind: LinkEffect; label: string }
+
+/** State of the network at one time. */
+interface Network {
+  /** Worst disturbance of the packets from one host to another. */
+  between(from: number, to: number): Disturbance | null;
+  /** Disturbance of the packets from one site to another. `partial` if it spares some of their hosts. */
+  betweenSites(from: string, to: string): (Disturbance & { partial: boolean }) | null;
+  /** Hosts that are cut from all others in both directions, while the rest of their site is not. */
+  isolated: Set<number>;
+  /** Disturbed directions that neither an isolated host nor the link between two sites explains. */
+  hostPaths: (Disturbance & { from: number; to: number })[];
+}
+
+/** Actions that charts can ask of the page. */
+interface Controls {
+  look(from: number, to: number): void;
+  moveCursor(at: number): void;
+  tickStep(span: number, width: number): number;
+}
+
+declare const faultline: {
+  by(id: string): HTMLElement;
+  make<K extends keyof HTMLElementTagNameMap>(
+    tag: K, properties: Partial<HTMLElementTagNameMap[K]>, ...children: (Node | string)[]
+  ): HTMLElementTagNameMap[K];
+  svg(tag: string, attributes: Record<string, string | number>, text?: string): SVGElement;
+  rich(text: string): (Node | string)[];
+  colour(name: string): string;
+  header(title: string, verdict: { tone: string; badge: string; headline: string; details: Node[] }): void;
+  states: {
+    moment(at: number): string;
+    first<T>(list: T[], holds: (item: T) => boolean): number;
+    find<T extends Interval>(intervals: T[], at: number): T | null;
+    union(intervals: Interval[]): Interval[];
+    isActive(fault: FaultBand, at: number): boolean;
+    colourOf(stretch: Stretch): string | null;
+    describe(stretch: Stretch): string;
+    legend(run: Run): HTMLElement[];
+  };
+  network(lanes: Lane[], faults: NetworkFault[]): Network;
+  topology(run: Run): { draw(at: number): void; layout(): void };
+  charts(run: Run, turns: { at: number }[], controls: Controls): {
+    draw(view: View): void;
+    resize(left: number, width: number): void;
+    repaint(): void;
+  };
+};

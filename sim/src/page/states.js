@@ -1,0 +1,83 @@
+"use strict";
+/** Colours and labels of process states, and lookups in lists of intervals. */
+faultline.states = (() => {
+  const { make } = faultline;
+
+  /** @type {Record<string, {colour: string, label: string}>} States of processes and sessions. An empty label adds nothing to the detail. */
+  const STATES = {
+    unstarted: { colour: "unstarted", label: "not started" },
+    up: { colour: "up", label: "" },
+    following: { colour: "up", label: "follower" },
+    leading: { colour: "leading", label: "leader" },
+    controller: { colour: "leading", label: "active controller" },
+    looking: { colour: "waiting", label: "no quorum leader" },
+    waiting: { colour: "waiting", label: "" },
+    degraded: { colour: "partial", label: "" },
+    unavailable: { colour: "unavailable", label: "" },
+    paused: { colour: "paused", label: "paused" },
+    down: { colour: "down", label: "down" },
+    disconnected: { colour: "disconnected", label: "ZooKeeper disconnected" },
+    expired: { colour: "expired", label: "session expired" },
+    fenced: { colour: "expired", label: "fenced" },
+  };
+  const LEGEND = [
+    ["up", "healthy"], ["leading", "quorum leader or active controller"], ["waiting", "electing or idle"],
+    ["partial", "partial service"], ["unavailable", "no service"], ["paused", "paused"], ["down", "down"],
+    ["unstarted", "not started"], ["disconnected", "disconnected from ZooKeeper"], ["expired", "session expired or fenced"],
+  ];
+
+  /**
+   * Returns the index of the first item for which a condition holds that also holds for all later items.
+   * @template T
+   * @param {T[]} list
+   * @param {(item: T) => boolean} holds
+   */
+  const first = (list, holds) => {
+    let [low, high] = [0, list.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (holds(list[middle])) high = middle; else low = middle + 1;
+    }
+    return low;
+  };
+
+  /** @param {Stretch} stretch */
+  const colourOf = (stretch) => STATES[stretch.state]?.colour ?? null;
+
+  return {
+    first,
+    colourOf,
+    moment: (at) => `${at < 0 ? "\u2212" : "+"}${Math.abs(at).toFixed(3)}`,
+
+    find(intervals, at) {
+      // The last interval includes its end, so that the end of the run has a state.
+      const found = intervals[first(intervals, (one) => one.to > at)] ?? intervals.at(-1);
+      return found && found.from <= at && at <= found.to ? found : null;
+    },
+
+    union(intervals) {
+      /** @type {Interval[]} */
+      const merged = [];
+      for (const { from, to } of [...intervals].sort((a, b) => a.from - b.from)) {
+        const last = merged.at(-1);
+        if (last && from <= last.to) last.to = Math.max(last.to, to); else merged.push({ from, to });
+      }
+      return merged;
+    },
+
+    isActive: (fault, at) => fault.from <= at && (at < fault.to || fault.open),
+
+    describe: (stretch) => [STATES[stretch.state]?.label, stretch.more].filter(Boolean).join(", "),
+
+    legend(run) {
+      const used = new Set(run.lanes.flatMap((lane) => [...lane.states, ...lane.session].map(colourOf)));
+      const entries = LEGEND.filter(([colour]) => used.has(colour));
+      if (run.faults.length > 0) entries.push(["fault", "fault"]);
+      return entries.map(([colour, text]) => {
+        const patch = make("i", { className: colour });
+        patch.style.background = `var(--${colour})`;
+        return make("li", {}, patch, text);
+      });
+    },
+  };
+})();
