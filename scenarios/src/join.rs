@@ -32,6 +32,7 @@ impl Scenario {
                 expect: part.expect.clone(),
             });
             let world = world.get_or_insert_with(|| part.clone());
+            world.add_not_simulated(part.not_simulated());
             world.phases.warm_up = world.phases.warm_up.max(part.phases.warm_up);
             world.phases.quiet_hold = world.phases.quiet_hold.max(part.phases.quiet_hold);
         }

@@ -10,13 +10,13 @@ use crate::cluster::Cluster;
 use crate::deployment::Deployment;
 use crate::expect::Expect;
 use crate::fault::ProcessSelector;
-use crate::library;
 use crate::mirror::Mirror;
 use crate::monitoring::Monitoring;
 use crate::schedule::Planned;
 use crate::topology::Topology;
 use crate::workload::Workload;
 use crate::yaml::{self, ScenarioError};
+use crate::{NotSimulated, library};
 
 /// What is there, what happens to it, and what is expected.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,6 +48,10 @@ pub struct Scenario {
     /// How long a process takes from its start until it does anything: the least and the greatest, drawn uniformly. It is
     /// the time of a JVM to load, and adds to every start, the first included.
     pub start_up: (Span, Span),
+    /// Shortest and longest time from restarting a broker until it runs, for loading the JVM and the logs. It replaces
+    /// `start_up` for brokers and combined KRaft nodes. The first start is not affected, so the warm-up need not grow.
+    #[serde(default)]
+    pub broker_start_up: Option<(Span, Span)>,
     /// The kernels' TCP.
     pub tcp: Tcp,
     /// Who watches.
@@ -64,6 +68,9 @@ pub struct Scenario {
     pub rollback: Rollback,
     /// For a scenario about defects: what they bring about.
     pub demonstrates: Option<Demonstration>,
+    /// Settings of the real system that runs ignore although they could change the result.
+    #[serde(default)]
+    pub not_simulated: Vec<NotSimulated>,
 }
 
 /// One of several clusters.
@@ -220,6 +227,11 @@ impl Scenario {
             scenario.cluster.kafka.repair_one(defect);
             scenario.cluster.zookeeper.repair_one(defect);
         })
+    }
+
+    /// Returns the shortest and longest time that a restarted broker takes to start.
+    pub fn broker_restart_time(&self) -> (Span, Span) {
+        self.broker_start_up.unwrap_or(self.start_up)
     }
 
     /// Whether any of its clusters is in KRaft mode.

@@ -12,7 +12,6 @@ use models::kafka::config::{BrokerConfig, ConsumerConfig, ProducerConfig};
 use models::kafka::connect::MirrorConfig;
 use models::kafka::kraft::config::QuorumConfig;
 use models::kafka::metrics::Metric;
-use models::laws::Law;
 use models::options::OptionInfo;
 use models::zk::config::ZooKeeperConfig;
 use serde_json::{Map, Value as Json, json};
@@ -41,12 +40,14 @@ pub fn schema() -> Json {
             object([
                 ("restart", text("`never`, or how long after its end a process starts again")),
                 ("start_up", range(Value::Span)),
+                ("broker_start_up", range(Value::Span)),
             ]),
         ),
         ("tcp", definition("tcp")),
         ("phases", object([("warm_up", span()), ("faults", span()), ("quiet_hold", span()), ("quiet_limit", span())])),
         ("schedule", object([("faults", list(definition("fault"))), ("chaos", chaos())])),
         ("rollback", object([("restart", list(text("A process")))])),
+        ("not_simulated", each(text("The feature that this setting switches on in the real system"))),
         ("demonstrates", object([("law", choice(laws())), ("within", whole())])),
     ]);
     schema["$schema"] = json!("https://json-schema.org/draft/2020-12/schema");
@@ -136,7 +137,7 @@ fn kafka() -> Json {
     let broker = || options(BrokerConfig::table().into_iter().filter(|option| option.name != "broker.id"));
     let all = BrokerConfig::table().into_iter().filter(|option| option.name != "broker.id");
     object([
-        ("mode", choice(["zookeeper", "kraft"])),
+        ("mode", choice(["zookeeper", "kraft", "ZooKeeper", "KRaft"])),
         ("version", text("`fixed`, or a release from 0.11.0 to 3.9; in KRaft mode from 3.6 to 4.4")),
         ("defects", defects(System::Kafka)),
         ("options", options(all.chain(QuorumConfig::table()))),
@@ -206,7 +207,7 @@ fn mirror() -> Json {
 }
 
 fn laws() -> impl Iterator<Item = &'static str> {
-    Law::ALL.iter().map(|law| law.name())
+    crate::yaml::law_words().into_iter().map(|(word, _)| word)
 }
 
 fn expect() -> Json {

@@ -71,6 +71,21 @@ pub struct ClientGroup<C> {
 }
 
 impl Workload {
+    /// Most partitions of a cluster. So many take gigabytes.
+    const MAX_PARTITIONS: u32 = 100_000;
+
+    /// Checks the number of partitions. Call it before anything that lists them, such as [`crate::Scenario::to_yaml`].
+    ///
+    /// # Errors
+    /// A message that names the limit, if there are too many.
+    pub fn check_size(&self) -> Result<(), String> {
+        let Self { topics, partitions, .. } = self;
+        if u32::from(*topics) * u32::from(*partitions) <= Self::MAX_PARTITIONS {
+            return Ok(());
+        }
+        Err(format!("{topics} topics of {partitions} partitions are more than {} partitions", Self::MAX_PARTITIONS))
+    }
+
     /// Time between the records of one producer, if there are so many.
     pub fn interval(&self, producers: u32) -> Span {
         Span::from_secs(1).scaled(u64::from(producers), u64::from(self.records_per_second.max(1)))

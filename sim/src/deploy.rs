@@ -55,14 +55,19 @@ pub(crate) fn simulation(scenario: &Scenario, deployment: &Deployment, seed: u64
         }
         _ => views[usize::from(process.cluster.0)].node(process),
     };
-    let parts: Vec<ProcessId> = deployment.combined().map(|(broker, _)| broker).collect();
+    let (parts, wholes): (Vec<ProcessId>, Vec<ProcessId>) = deployment.combined().unzip();
     let processes = deployment.processes.iter().map(|process| ProcessSpec {
         stream: Some(named(&process.name)),
         process: node(process),
         host: process.host,
         restart,
         start_at: start_at(&views[usize::from(process.cluster.0)].scenario, process, parts.contains(&process.id), seed),
-        start_up: scenario.start_up,
+        // A combined node starts with its controller.
+        start_up: if matches!(process.kind, ProcessKind::Broker { .. }) || wholes.contains(&process.id) {
+            scenario.broker_restart_time()
+        } else {
+            scenario.start_up
+        },
     });
     SimulationSpec {
         seed,

@@ -1,5 +1,8 @@
 //! The command as a user runs it: exit status, output, files.
 
+#[path = "cli/inputs.rs"]
+mod inputs;
+
 use std::path::Path;
 use std::process::{Command, Output};
 
@@ -167,7 +170,7 @@ fn an_operators_own_files_make_a_cluster() {
     let run = sim(folder().path(), &args);
     let story = text(&run);
     assert_eq!(run.status.code(), Some(0), "{story}{}", errors(&run));
-    assert!(story.contains("not modelled, without effect: "), "{story}");
+    assert!(story.contains("assumed: "), "{story}");
     assert!(story.contains("4 brokers"), "{story}");
 }
 

@@ -86,6 +86,8 @@ pub struct Facts {
     pub unclean_election: bool,
     /// `replica.lag.time.max.ms`.
     pub replica_lag: Span,
+    /// Longest time that a restarted broker takes to start. Recovery deadlines allow for it.
+    pub broker_start_up: Span,
     /// The negotiated ZooKeeper session timeout of the brokers.
     pub session_timeout: Span,
     /// `tickTime`.

@@ -22,14 +22,14 @@ macro_rules! laws {
             /// Every law, in the order of the table.
             pub const ALL: &[Self] = &[$(Self::$law),*];
 
-            /// Its name in the catalogue.
+            /// Stable id for JSON and stored files. Text for people uses [`Law::label`].
             pub fn name(self) -> &'static str {
                 match self { $(Self::$law => $name,)* }
             }
 
-            /// The law of that name.
+            /// Returns the invariant with this id or label.
             pub fn named(name: &str) -> Option<Self> {
-                Self::ALL.iter().copied().find(|law| law.name() == name)
+                Self::ALL.iter().copied().find(|law| law.name() == name || law.label() == name)
             }
 
             /// What it says, in one line.
@@ -84,7 +84,7 @@ laws! {
     EpochCacheMonotonic, "R-EPOCH-CACHE-MONOTONIC", replicas::epoch_cache, "leader epochs rise along every log";
     NoFencedInIsr, "R-NO-FENCED-IN-ISR", replicas::isr_members, "who is not registered for long is in no new ISR";
     OneActingLeader, "R-ONE-ACTING-LEADER", recovery::one_acting_leader, "a deposed leader hears of it when the faults are over";
-    ExactlyOnce, "I-EXACTLY-ONCE", replicas::sequences, "an idempotent producer's records stand once in the committed log";
+    ExactlyOnce, "I-EXACTLY-ONCE", replicas::sequences, "an idempotent producer's retries never duplicate a record in the committed log";
     Order, "I-ORDER", replicas::sequences, "an idempotent producer's sequences have no gap in the committed log";
     EpochOrder, "I-EPOCH-ORDER", replicas::sequences, "a producer's epochs never fall along the committed log";
     OnePerEpoch, "C-ONE-PER-EPOCH", metadata::one_per_epoch, "one process claims a controller epoch";
@@ -159,9 +159,25 @@ laws! {
     ZkQuorum, "L-ZK-QUORUM", recovery::zk_quorum, "ZooKeeper serves at every server";
 }
 
+impl Law {
+    /// Name in text for people. It differs from [`Law::name`] if the invariant was renamed.
+    pub fn label(self) -> &'static str {
+        match self {
+            // The id suggests transactions, but the invariant only checks idempotence.
+            Self::ExactlyOnce => "I-NO-DUPLICATES",
+            _ => self.name(),
+        }
+    }
+
+    /// Returns the label for a stored id. Any other text, such as the name of an expectation, is returned unchanged.
+    pub fn label_of(id: &str) -> &str {
+        Self::named(id).map_or(id, |law| law.label())
+    }
+}
+
 impl fmt::Display for Law {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
+        f.write_str(self.label())
     }
 }
 
@@ -330,7 +346,7 @@ pub enum Outcome {
 pub struct LawReport {
     /// Which.
     pub law: Law,
-    /// Its name in the catalogue.
+    /// Name in text for people ([`Law::label`]). JSON and stored files use `law.name()`.
     pub name: &'static str,
     /// Where the rule comes from.
     pub source: &'static str,
@@ -473,7 +489,7 @@ impl Tally {
         let notes = Permit::ALL.iter().zip(self.permitted).filter(|(_, count)| *count > 0);
         LawReport {
             law,
-            name: law.name(),
+            name: law.label(),
             source: law.source(),
             judged: self.judged,
             permitted: self.permitted.iter().sum(),

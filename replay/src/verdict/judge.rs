@@ -73,7 +73,7 @@ impl Judgement {
     /// The laws that were broken, by name.
     pub fn broken(&self) -> impl Iterator<Item = (&'static str, &Violation)> {
         self.reports.iter().filter_map(|report| match &report.outcome {
-            Outcome::Broken(violation) => Some((report.name, violation)),
+            Outcome::Broken(violation) => Some((report.law.name(), violation)),
             _ => None,
         })
     }
@@ -343,6 +343,7 @@ fn facts(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Facts 
         min_isr: min_isr(scenario),
         unclean_election: brokers.iter().any(|b| b.config.unclean_leader_election_enable),
         replica_lag: Span::from_ms(lag.into()),
+        broker_start_up: scenario.broker_start_up.map_or(Span::ZERO, |(_, longest)| longest),
         session_timeout: match &scenario.cluster.kafka.quorum {
             Some(quorum) => quorum.config.session_timeout(),
             None => zookeeper.negotiate(session),

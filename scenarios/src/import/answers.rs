@@ -24,6 +24,8 @@ pub struct Answers {
     pub sites: Sites,
     /// One-way delay between sites.
     pub wan_delay: Option<Span>,
+    /// Shortest and longest time that a restarted broker takes to start.
+    pub broker_start_up: Option<(Span, Span)>,
 }
 
 /// A release of Kafka, whose mode the files decide on.

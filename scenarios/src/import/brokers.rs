@@ -157,7 +157,7 @@ fn apply(place: Place<'_>, key: &str, value: &str, config: &mut BrokerConfig, fi
         _ if is_open(value) && is_modelled(key) => {
             findings.filled_in(place, key);
         }
-        PROTOCOL => findings.applied(place, config.set(key, modelled_protocol(value)), key, []),
+        PROTOCOL => findings.applied(place, config.set(key, modelled_protocol(value)), (key, value), []),
         _ => {
             let result = config.set(key, value);
             if matches!(result, Err(OptionError::Invalid { .. })) && is_open_number(value) {
@@ -165,7 +165,7 @@ fn apply(place: Place<'_>, key: &str, value: &str, config: &mut BrokerConfig, fi
             }
             let names = BrokerConfig::table();
             let names = names.iter().map(|option| option.name).chain(READ_APART.iter().copied());
-            findings.applied(place, result, key, names);
+            findings.applied(place, result, (key, value), names);
         }
     }
 }
@@ -200,7 +200,7 @@ fn read_id(source: &Source, findings: &mut Findings) -> Id {
         _ => match BrokerConfig::default().set("broker.id", &property.value) {
             Ok(()) => Id::Given(property.value.trim().parse().unwrap_or_default()),
             Err(error) => {
-                findings.applied(source.place(key), Err(error), key, []);
+                findings.applied(source.place(key), Err(error), (key, &property.value), []);
                 Id::Open
             }
         },

@@ -12,6 +12,7 @@ use super::release::Named;
 use super::several::File;
 use super::source::{Source, is_open, with_variables};
 use super::{Findings, Kind, Place, kind, kind_as_written, programs, project, variables, written};
+use crate::NotSimulated;
 
 /// The most containers of one description.
 const MAX_REPLICAS: usize = 1_000;
@@ -546,8 +547,9 @@ impl Container {
             let own = || if self.is_own_connect(name) { Some("ZOOKEEPER_CONNECT") } else { self.own_option(name) };
             let name =
                 name.strip_prefix("KAFKA_CFG_").or_else(|| name.strip_prefix("KAFKA_")).or(plain(name)).or_else(own)?;
-            let is_option = !NO_OPTIONS.iter().any(|other| name.starts_with(other));
             let key = name.to_lowercase().replace("___", "-").replace("__", "\0").replace('_', ".").replace('\0', "_");
+            let is_option =
+                !NO_OPTIONS.iter().any(|other| name.starts_with(other)) || NotSimulated::of(&key, value).is_some();
             is_option.then(|| Property { line: *line, key, value: value.clone() })
         };
         let mut properties: Vec<Property> = self.environment.iter().filter_map(option).collect();

@@ -1,5 +1,6 @@
 //! Clusters in one file: docker-compose and Strimzi.
 
+use super::tests::about_files;
 use super::tests::descriptions;
 use super::tests::shape;
 use super::{Answers, ImportedCluster};
@@ -59,7 +60,7 @@ fn a_compose_file_with_anchors_gives_its_cluster() {
     assert_eq!((imported.cluster.zookeeper.config.tick_time, imported.cluster.zookeeper.config.init_limit), (3000, 7));
     assert_eq!(imported.cluster.kafka.version, "3.3.2");
     assert_eq!(
-        imported.remarks(),
+        about_files(&imported),
         [
             "assumed: cluster.yaml:22: Kafka 3.3.2 runs, with its known defects",
             "assumed: cluster.yaml:12: ZooKeeper 3.6.3 runs, with its known defects",
@@ -256,9 +257,8 @@ services:
     environment: {KAFKA_ZOOKEEPER_CONNECT: 'zk1:2181,zk2:2181', KAFKA_BROKER_ID: 1}
 ",
     );
-    let remarks = imported.remarks();
     assert_eq!(
-        remarks[..],
+        about_files(&imported),
         [
             "assumed: cluster.yaml:7: `secrets.env` cannot be read; its variables are left out",
             "assumed: cluster.yaml:5: Kafka 3.3.2 runs, with its known defects",
@@ -543,8 +543,5 @@ fn racks_that_look_alike_are_told() {
         )
     };
     let imported = read(&format!("services:\n{}{}", broker(1, "East"), broker(2, "east")));
-    assert_eq!(
-        imported.remarks()[0],
-        "`broker.rack`: `East` and `east` are two racks, for Kafka and here; did you mean one?"
-    );
+    assert_eq!(imported.remarks()[0], "`broker.rack`: `East` and `east` are two racks for Kafka; did you mean one?");
 }

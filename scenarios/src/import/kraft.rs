@@ -16,6 +16,7 @@ use super::{Answers, AnyKafka, Findings, ImportError, ImportedCluster, Version, 
 use crate::cluster::{Broker, Cluster, Controller, FIXED, Kafka, Quorum, ZooKeeper};
 
 const ROLES: &str = "process.roles";
+const MIGRATION: &str = "zookeeper.metadata.migration.enable";
 /// The first release with this mode.
 const FIRST: &str = "2.8.0";
 /// Options that are read here, or make no difference to the model.
@@ -73,6 +74,13 @@ pub(super) fn import(
     mut findings: Findings,
 ) -> Result<ImportedCluster, Vec<ImportError>> {
     let findings_of = &mut findings;
+    let migrates = |source: &&Source| source.value(MIGRATION).is_some_and(|value| value.eq_ignore_ascii_case("true"));
+    if let Some(source) = sources.iter().find(migrates).filter(|_| !sources.iter().all(is_kraft)) {
+        let message = "migration from ZooKeeper to KRaft is not simulated; name only the ZooKeeper-mode brokers and \
+                       zoo.cfg, or only the KRaft nodes";
+        findings_of.error(source.place(MIGRATION), message);
+        return Err(findings.errors);
+    }
     sources.iter().for_each(|source| check(source, findings_of));
     if let Some(source) = ensemble.first() {
         findings_of.assume(source.place(""), "the cluster is in KRaft mode, and the ZooKeeper server here is left out");
@@ -193,7 +201,7 @@ fn settings(sources: &[Source], findings: &mut Findings) -> QuorumConfig {
         let place = source.place(option.name);
         match config.set(option.name, value) {
             Err(OptionError::Invalid { .. }) if is_open_number(value) => findings.filled_in(place, option.name),
-            result => findings.applied(place, result, option.name, []),
+            result => findings.applied(place, result, (option.name, value), []),
         }
         if given.any(|(_, other)| other != value) {
             findings.assume(place, format!("nodes differ in `{}`; all of them have {value}", option.name));

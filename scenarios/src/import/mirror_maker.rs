@@ -11,6 +11,7 @@ use super::Findings;
 use super::copies::{is_reached, shares_port};
 use super::separate::Group;
 use super::source::Source;
+use crate::NotSimulated;
 use crate::mirror::{LagBound, Mirror};
 use crate::scenario::Scenario;
 use crate::topology::{Clock, Disk, Host, SiteId};
@@ -249,7 +250,9 @@ fn options(
             let key = property.key.as_str();
             let option = match round {
                 0 if !is_elsewhere(key) => Some(key.to_owned()),
-                1 => of_end(key, aliases[from], "consumer.").or_else(|| of_end(key, aliases[to], "producer.")),
+                1 => of_end(key, aliases[from], "consumer.")
+                    .or_else(|| of_end(key, aliases[to], "producer."))
+                    .or_else(|| of_end(key, aliases[to], "exactly.once.")),
                 2 => key.strip_prefix(&own).map(str::to_owned),
                 _ => None,
             };
@@ -267,7 +270,10 @@ fn options(
                 "-1" if option == "replication.factor" => factor.to_string(),
                 value => value.to_owned(),
             };
-            findings.applied(place, config.set(&option, &value), key, names());
+            match NotSimulated::of(&option, &value) {
+                Some(what) => findings.unsimulated(place, NotSimulated { setting: key.to_owned(), ..what }),
+                None => findings.applied(place, config.set(&option, &value), (key, &value), names()),
+            }
         }
     }
     config

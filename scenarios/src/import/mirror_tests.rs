@@ -30,7 +30,7 @@ fn the_file_alone_is_enough() {
     let said = |text: &str| assert!(remarks.iter().any(|remark| remark.contains(text)), "{text}: {remarks:?}");
     said("everything is copied");
     said("MirrorMaker runs in b, beside cluster b");
-    said("without effect: config.storage.replication.factor");
+    said("Ignored (not simulated): config.storage.replication.factor");
 }
 
 #[test]

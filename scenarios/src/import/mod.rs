@@ -51,6 +51,7 @@ mod variables;
 mod variants;
 mod voters;
 mod written;
+mod zones;
 mod zoo_cfg;
 
 use std::borrow::Cow;
@@ -60,6 +61,7 @@ use models::defect::Defects;
 use models::id::{BrokerId, HostId};
 use models::options::OptionError;
 
+use crate::NotSimulated;
 use crate::cluster::{Broker, Cluster, FIXED, Kafka, ZooKeeper, ZooKeeperServer};
 use crate::experiments::containers_started;
 use crate::experiments::document::as_meant;
@@ -70,6 +72,7 @@ pub use answers::{Answers, AnyKafka, Sites, Version};
 use brokers::{BrokerFile, Id};
 pub use clients::clients;
 use ensemble::Directory;
+pub use remarks::is_detail;
 pub use several::{File, Files, Imported, clusters};
 use source::Source;
 pub use variants::variants;
@@ -77,6 +80,8 @@ use zoo_cfg::ZooCfg;
 
 /// How many ZooKeeper servers there are where no file says it.
 const UNKNOWN_SERVERS: usize = 3;
+/// Most brokers of a cluster; a scenario has no room for more processes.
+const MAX_BROKERS: usize = 10_000;
 
 /// A cluster as files describe it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -87,6 +92,8 @@ pub struct ImportedCluster {
     pub cluster: Cluster,
     /// Options that have no effect here.
     pub not_modelled: Vec<NotModelled>,
+    /// Settings that have no effect here and could change the result of a run.
+    pub not_simulated: Vec<NotSimulatedAt>,
     /// What the files do not say and had to be assumed.
     pub assumptions: Vec<Assumption>,
     /// What a real broker would not start with, although the model runs.
@@ -106,6 +113,17 @@ pub struct NotModelled {
     pub option: String,
     /// The modelled option that it may have been meant to be: the real systems ignore misspelt options silently.
     pub nearest: Option<String>,
+}
+
+/// An unsimulated setting that could change the result of a run, and the line that sets it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NotSimulatedAt {
+    /// Path of the file.
+    pub file: String,
+    /// Line number, from 1.
+    pub line: usize,
+    /// The setting and its feature.
+    pub what: NotSimulated,
 }
 
 /// Something that the files leave open.
@@ -318,7 +336,7 @@ fn import(
         findings.assume(source.place(""), format!("ZooKeeper {release} runs, with its known defects"));
     }
     if let Some(source) = ensemble.iter().find(|source| source.option("group.1").is_some()) {
-        let text = "a majority of all servers is a quorum; groups and weights are not modelled, and may decide a cut otherwise";
+        let text = "a majority of all ZooKeeper servers is a quorum; groups and weights are not modelled";
         findings.assume(source.place("group.1"), text);
     }
     let mut zoo = ZooCfg::read(ensemble, zookeeper, &mut findings);
@@ -385,6 +403,11 @@ fn multiply(mut files: Vec<BrokerFile>, zoo: &ZooCfg, wished: Option<u16>, findi
         }
         None => given,
     };
+    if count > MAX_BROKERS {
+        findings
+            .error(place, format!("{count} brokers are needed or asked for; at most {MAX_BROKERS} can be simulated"));
+        return files;
+    }
     let mut number = given;
     let copy = || {
         let mut copy = last.clone();
@@ -488,6 +511,7 @@ struct Place<'a> {
 struct Findings {
     errors: Vec<ImportError>,
     not_modelled: Vec<NotModelled>,
+    not_simulated: Vec<NotSimulatedAt>,
     assumptions: Vec<Assumption>,
     refusals: Vec<ImportError>,
     /// Options that a deployment fills in, each where it stands first.
@@ -503,13 +527,14 @@ impl Findings {
         answers: &Answers,
     ) -> Result<ImportedCluster, Vec<ImportError>> {
         let filled_in = self.told_filled_in();
-        let Self { mut errors, not_modelled, mut assumptions, refusals, .. } = self;
+        let Self { mut errors, not_modelled, not_simulated, mut assumptions, refusals, .. } = self;
         assumptions.splice(0..0, filled_in);
         errors.sort();
         // One template may be wrong for many machines.
         errors.dedup();
         let answers = answers.clone();
-        let imported = ImportedCluster { topology, cluster, not_modelled, assumptions, refusals, answers };
+        let imported =
+            ImportedCluster { topology, cluster, not_modelled, not_simulated, assumptions, refusals, answers };
         if errors.is_empty() { Ok(imported) } else { Err(errors) }
     }
 
@@ -522,6 +547,7 @@ impl Findings {
     /// Takes over what was found about something that is not needed: with an error it is left out.
     fn left_out(&mut self, other: Self) {
         self.not_modelled.extend(other.not_modelled);
+        self.not_simulated.extend(other.not_simulated);
         self.assumptions.extend(other.assumptions);
         let told = |error: ImportError| Assumption {
             file: error.file,
@@ -549,6 +575,11 @@ impl Findings {
         self.assumptions.push(Assumption { file: place.file.to_owned(), line: place.line, text: text.into() });
     }
 
+    /// Records an unsimulated setting that could change the result of a run.
+    fn unsimulated(&mut self, place: Place<'_>, what: NotSimulated) {
+        self.not_simulated.push(NotSimulatedAt { file: place.file.to_owned(), line: place.line, what });
+    }
+
     /// Notes an option whose value the deployment fills in: its default is taken.
     fn filled_in(&mut self, place: Place<'_>, key: &str) {
         if !self.filled_in.iter().any(|(.., known)| known == key) {
@@ -574,13 +605,16 @@ impl Findings {
         &mut self,
         place: Place<'_>,
         result: Result<(), OptionError>,
-        key: &str,
+        (key, value): (&str, &str),
         names: impl IntoIterator<Item = &'n str>,
     ) {
         match result {
             Ok(()) => {}
             Err(OptionError::Invalid { value, expected, .. }) => self.invalid(place, key, &value, &expected),
             Err(OptionError::NotModelled(_)) => {
+                if let Some(what) = NotSimulated::of(key, value) {
+                    self.unsimulated(place, what);
+                }
                 // Only what looks like a slip: most options of the real systems are not modelled, and near to none that is.
                 let near = nearest(key, names).filter(|name| strsim::damerau_levenshtein(name, key) <= 2);
                 let (file, option) = (place.file.to_owned(), key.to_owned());
@@ -610,8 +644,12 @@ mod listener_tests;
 #[cfg(test)]
 mod mirror_tests;
 #[cfg(test)]
+mod not_simulated_tests;
+#[cfg(test)]
 mod setup_tests;
 #[cfg(test)]
 mod several_tests;
+#[cfg(test)]
+mod site_tests;
 #[cfg(test)]
 mod tests;

@@ -6,9 +6,10 @@ use models::time::Span;
 use super::address::is_same;
 use super::brokers::BrokerFile;
 use super::zoo_cfg::ZooCfg;
-use super::{Answers, Findings, Place, Sites, machines};
+use super::{Answers, Findings, Place, Sites, machines, zones};
 use crate::netem::Netem;
 use crate::topology::{Clock, Disk, Host, Link, SiteId, Topology};
+use crate::units::show_span;
 
 /// Hosts of brokers and servers, in the order of the files.
 pub(super) struct Placed {
@@ -19,8 +20,12 @@ pub(super) struct Placed {
 
 /// One-way delay between sites, for want of anything better: London to Frankfurt.
 const WAN_DELAY: Span = Span::from_ms(15);
+/// Assumed one-way latency between availability zones of one cloud region.
+const ZONE_DELAY: Span = Span::from_ms(1);
 /// The site of brokers without a rack.
 const ONLY_SITE: &str = "site";
+/// Longest name of a site or host in bytes. It leaves room for prefixes and suffixes within the 253 of a scenario.
+const MAX_NAME: usize = 200;
 
 pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, findings: &mut Findings) -> Placed {
     let broker_machines = machines::of_brokers(brokers, zoo, findings);
@@ -69,6 +74,9 @@ pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, fin
         }));
     }
     link(&mut topology, brokers, answers, findings);
+    if answers.sites == Sites::Rack {
+        report_renamed(&sites, &topology, brokers, findings);
+    }
     Placed { topology, brokers: hosts, servers }
 }
 
@@ -102,15 +110,42 @@ impl Sites {
     }
 }
 
-/// Joins all sites with each other.
+/// Links every pair of sites.
 fn link(topology: &mut Topology, brokers: &[BrokerFile], answers: &Answers, findings: &mut Findings) {
-    let delay = answers.wan_delay.unwrap_or(WAN_DELAY);
+    let by_rack = answers.sites == Sites::Rack;
+    let regions: Vec<Option<String>> =
+        topology.sites.iter().map(|site| zones::region(site).filter(|_| by_rack)).collect();
+    let assumed = |from: SiteId, to: SiteId| match (&regions[usize::from(from.0)], &regions[usize::from(to.0)]) {
+        (Some(one), Some(other)) if one == other => ZONE_DELAY,
+        _ => WAN_DELAY,
+    };
+    let link = |(from, to)| Link { from, to, netem: Netem::delay(answers.wan_delay.unwrap_or(assumed(from, to))) };
     let pairs = topology.site_ids().flat_map(|a| topology.site_ids().map(move |b| (a, b))).filter(|(a, b)| a != b);
-    topology.links = pairs.map(|(from, to)| Link { from, to, netem: Netem::delay(delay) }).collect();
-    let Some(broker) = brokers.first().filter(|_| !topology.links.is_empty()) else { return };
-    let place = broker.source.place("broker.rack");
-    if answers.sites == Sites::Rack && answers.wan_delay.is_none() {
-        findings.assume(place, "racks are taken for sites, 15 ms from each other one way");
+    topology.links = pairs.map(link).collect();
+    let Some(broker) = brokers.first().filter(|_| answers.wan_delay.is_none()) else { return };
+    let has = |delay| topology.links.iter().any(|link| link.netem.delay == delay);
+    let (near, far) = (show_span(ZONE_DELAY), show_span(WAN_DELAY));
+    let text = match (has(ZONE_DELAY), has(WAN_DELAY)) {
+        (false, false) => return,
+        (false, true) if !by_rack => format!("{far} one-way latency between sites"),
+        (false, true) => format!("each rack is a site, with {far} one-way latency between sites"),
+        (true, false) => format!("each rack is an availability zone, with {near} one-way latency between zones"),
+        (true, true) => format!(
+            "each rack is a site, with {near} one-way latency between availability zones of one region and {far} otherwise"
+        ),
+    };
+    findings.assume(broker.source.place("broker.rack"), format!("{text} (change with --wan)"));
+}
+
+/// Reports the racks whose site has another name, since flags and faults need the site's. `racks` is indexed by site.
+fn report_renamed(racks: &[String], topology: &Topology, brokers: &[BrokerFile], findings: &mut Findings) {
+    for (rack, site) in racks.iter().zip(&topology.sites).filter(|(rack, site)| rack != site) {
+        if let Some(broker) =
+            brokers.iter().find(|broker| broker.config.rack.as_ref().is_some_and(|own| own.0 == *rack))
+        {
+            findings
+                .assume(broker.source.place("broker.rack"), format!("the site of rack `{rack}` is called `{site}`"));
+        }
     }
 }
 
@@ -130,7 +165,7 @@ fn tell_shared(brokers: &[BrokerFile], hosts: &[HostId], topology: &Topology, fi
 fn find_or_add_site(name: &str, named: &mut Vec<String>, topology: &mut Topology) -> SiteId {
     let known = named.iter().position(|known| known == name);
     let position = known.unwrap_or_else(|| {
-        topology.sites.push(unused(&word(name), topology));
+        topology.sites.push(unused(&site_name(name), topology));
         named.push(name.to_owned());
         named.len() - 1
     });
@@ -201,10 +236,22 @@ fn server_site(
     site
 }
 
-/// A name as scenarios can have it.
+/// Turns a rack into a site name. Letters of any script stay; each run of other characters becomes one `-`.
+fn site_name(rack: &str) -> String {
+    // macOS writes `ü` as `u` and a combining mark, which must not split the word.
+    let rack: String = rack.chars().filter(|c| !('\u{300}'..='\u{36f}').contains(c)).collect();
+    let words = rack.split(|c: char| !c.is_alphanumeric() && !matches!(c, '-' | '.' | '_'));
+    let mut name = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join("-");
+    while name.len() > MAX_NAME {
+        name.pop();
+    }
+    if name.contains(char::is_alphanumeric) { name } else { "rack".to_owned() }
+}
+
+/// Turns the name of a machine into a host name.
 fn word(name: &str) -> String {
     let valid = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '.' | '_');
-    name.trim().chars().take(200).map(|c| if valid(c) { c } else { '-' }).collect()
+    name.trim().chars().take(MAX_NAME).map(|c| if valid(c) { c } else { '-' }).collect()
 }
 
 /// `name`, or something like it that neither a site nor a host has.

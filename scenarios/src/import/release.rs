@@ -11,6 +11,7 @@ use models::release::Release;
 use super::brokers::modelled_protocol;
 use super::source::Source;
 use super::{AnyKafka, Findings};
+use crate::NotSimulated;
 
 /// What runs according to a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,6 +56,8 @@ pub(super) fn tell_mixed(brokers: &[Source], findings: &mut Findings) {
             source.place(""),
             format!("all brokers run the release of the first, although this one has {other}"),
         );
+        findings
+            .unsimulated(source.place(""), NotSimulated::new(format!("{first} and {other}"), "mixed Kafka versions"));
     }
 }
 

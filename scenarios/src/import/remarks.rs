@@ -1,33 +1,52 @@
-//! What has to be said about an operator's files, the most important first.
+//! Remarks about imported files, most important first.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Assumption, Findings, ImportError, ImportedCluster, NotModelled};
+use super::scenario::{BROKER_START_UP, MAX_PARTITIONS};
+use super::{Assumption, Findings, ImportError, ImportedCluster, NotModelled, NotSimulatedAt};
 use crate::cluster::FIXED;
+use crate::units::show_span;
 
-/// Options that brokers differ by in any cluster.
+/// Options that differ between the brokers of any cluster.
 const OWN: &[&str] = &["broker.id", "broker.rack", "log.dirs"];
+/// Start of the remark that lists harmless unknown options.
+const IGNORED: &str = "Ignored (not simulated): ";
+/// Remark on the expectations that the importer adds.
+const DEFAULT_CHECKS: &str = "Default health checks (not from your files): `expect` requires one active controller and \
+                              all brokers registered, before and after the faults. Add your own SLOs there.";
+
+/// Whether a remark does not affect the result of a run, so that a short report may omit it.
+pub fn is_detail(remark: &str) -> bool {
+    remark.starts_with(IGNORED) || remark == DEFAULT_CHECKS
+}
 
 impl Findings {
-    /// What has to be said about what is copied between clusters, a line each.
+    /// Returns the remarks about files of clients or of MirrorMaker, one line each.
     pub(super) fn remarks(&self) -> Vec<String> {
-        let slips = self.not_modelled.iter().filter(|found| found.nearest.is_some()).map(ToString::to_string);
-        let assumed = self.assumptions.iter().map(|assumption| format!("assumed: {assumption}"));
-        slips.chain(assumed).chain(without_effect(&self.not_modelled)).collect()
+        let mut remarks = slips(&self.not_modelled);
+        remarks.extend(not_simulated(&self.not_simulated));
+        remarks.extend(assumed(&self.assumptions));
+        remarks.extend(ignored(&self.not_modelled, &self.not_simulated));
+        remarks
     }
 }
 
 impl ImportedCluster {
-    /// What Kafka would refuse, probable slips, settings in which brokers differ, what was assumed, and options without effect, a line each.
+    /// Returns one line for each thing that the user should know: errors that would stop Kafka, likely typos, unsimulated
+    /// features, differences between brokers, assumptions, and finally the details (see [`is_detail`]).
     pub fn remarks(&self) -> Vec<String> {
         let mut remarks = self.refused();
-        remarks.extend(self.slips());
+        remarks.extend(slips(&self.not_modelled));
+        remarks.extend(not_simulated(&self.not_simulated));
         remarks.extend(self.racks_alike());
         remarks.extend(self.differences());
-        remarks.extend(self.assumed());
+        remarks.extend(assumed(&self.assumptions));
+        remarks.extend(self.fewer_partitions());
         remarks.extend(self.single_replicas());
+        remarks.extend(self.start_up());
         remarks.extend(self.without_defects());
-        remarks.extend(without_effect(&self.not_modelled));
+        remarks.push(DEFAULT_CHECKS.to_owned());
+        remarks.extend(ignored(&self.not_modelled, &self.not_simulated));
         remarks
     }
 
@@ -41,13 +60,6 @@ impl ImportedCluster {
         by_cause.values().filter_map(tell).collect()
     }
 
-    fn slips(&self) -> Vec<String> {
-        let slips = self.not_modelled.iter().filter(|found| found.nearest.is_some());
-        let mut by_option: BTreeMap<&str, Vec<&NotModelled>> = BTreeMap::new();
-        slips.for_each(|slip| by_option.entry(&slip.option).or_default().push(slip));
-        by_option.values().map(|slips| format!("{}{}", slips[0], and_more(slips.len()))).collect()
-    }
-
     /// Kafka compares racks letter by letter.
     fn racks_alike(&self) -> Option<String> {
         let racks =
@@ -56,7 +68,7 @@ impl ImportedCluster {
         let plain = |rack: &str| rack.trim_matches(|c: char| !c.is_alphanumeric()).to_lowercase();
         let mut pairs = racks.iter().flat_map(|a| racks.iter().map(move |b| (a, b)));
         let (a, b) = pairs.find(|(a, b)| a < b && plain(a) == plain(b))?;
-        Some(format!("`broker.rack`: `{a}` and `{b}` are two racks, for Kafka and here; did you mean one?"))
+        Some(format!("`broker.rack`: `{a}` and `{b}` are two racks for Kafka; did you mean one?"))
     }
 
     fn differences(&self) -> Vec<String> {
@@ -75,47 +87,85 @@ impl ImportedCluster {
         differing.map(tell).collect()
     }
 
-    fn assumed(&self) -> Vec<String> {
-        let mut remarks: Vec<(&Assumption, BTreeSet<&str>)> = Vec::new();
-        for assumption in &self.assumptions {
-            match remarks.iter_mut().find(|(known, _)| known.text == assumption.text) {
-                Some((_, files)) => _ = files.insert(&assumption.file),
-                None => remarks.push((assumption, BTreeSet::from([assumption.file.as_str()]))),
-            }
-        }
-        remarks.iter().map(|(assumption, files)| format!("assumed: {assumption}{}", and_more(files.len()))).collect()
+    fn fewer_partitions(&self) -> Option<String> {
+        let partitions = self.cluster.kafka.brokers.first()?.config.num_partitions;
+        (partitions > MAX_PARTITIONS).then(|| {
+            format!(
+                "assumed: {MAX_PARTITIONS} partitions per topic, although `num.partitions` is {partitions} (change with \
+                 --partitions)"
+            )
+        })
     }
 
-    /// Whoever leaves the default at 1 creates topics with more, mostly; with one replica a cut shows next to nothing.
+    /// Operators who leave the default at 1 usually create topics with more replicas.
     fn single_replicas(&self) -> Option<String> {
         let is_open = self.answers.replication_factor.is_none() && self.replication_factor() == 1;
-        let text = "assumed: topics have one replica, as `default.replication.factor` says; --replication-factor gives them more";
+        let text =
+            "assumed: topics have one replica, from `default.replication.factor` (change with --replication-factor)";
         (is_open && self.cluster.kafka.brokers.len() > 1).then(|| text.to_owned())
     }
 
-    /// No release has ever been as good as a model with every known defect repaired.
+    fn start_up(&self) -> Option<String> {
+        let (low, high) = (show_span(BROKER_START_UP.0), show_span(BROKER_START_UP.1));
+        let text =
+            format!("assumed: a restarted broker takes {low} to {high} to start (change with --broker-start-up)");
+        self.answers.broker_start_up.is_none().then_some(text)
+    }
+
+    /// No real version is as good as the model with every known bug fixed.
     fn without_defects(&self) -> Option<String> {
         let (kafka, zookeeper) = (&self.cluster.kafka.version, &self.cluster.zookeeper.version);
         let has_zookeeper = self.cluster.kafka.quorum.is_none();
-        let (what, option) = match (kafka == FIXED, zookeeper == FIXED && has_zookeeper) {
+        let (what, flags) = match (kafka == FIXED, zookeeper == FIXED && has_zookeeper) {
             _ if self.answers.kafka.is_some() || self.answers.zookeeper.is_some() => return None,
-            (true, true) => ("Kafka and ZooKeeper", "--kafka-version and --zookeeper-version name releases"),
-            (true, false) => ("Kafka", "--kafka-version names a release"),
-            (false, true) => ("ZooKeeper", "--zookeeper-version names a release"),
+            (true, true) => ("Kafka and ZooKeeper", "--kafka-version and --zookeeper-version"),
+            (true, false) => ("Kafka", "--kafka-version"),
+            (false, true) => ("ZooKeeper", "--zookeeper-version"),
             (false, false) => return None,
         };
-        Some(format!("assumed: {what} without any known defect; {option}"))
+        Some(format!("assumed: idealised {what} with no known bugs (change with {flags})"))
     }
 }
 
-fn without_effect(not_modelled: &[NotModelled]) -> Option<String> {
-    let mut options: Vec<&str> = Vec::new();
-    for found in not_modelled.iter().filter(|found| found.nearest.is_none()) {
-        if !options.contains(&found.option.as_str()) {
-            options.push(&found.option);
+fn slips(not_modelled: &[NotModelled]) -> Vec<String> {
+    let slips = not_modelled.iter().filter(|found| found.nearest.is_some());
+    once_each(slips, |slip| (&slip.option, &slip.file)).map(|(slip, more)| format!("{slip}{more}")).collect()
+}
+
+fn not_simulated(all: &[NotSimulatedAt]) -> Vec<String> {
+    let line = |(found, more): (&NotSimulatedAt, String)| {
+        format!("not simulated: {}:{}: {}{more}", found.file, found.line, found.what)
+    };
+    once_each(all.iter(), |found| (&found.what.setting, &found.file)).map(line).collect()
+}
+
+fn assumed(all: &[Assumption]) -> Vec<String> {
+    let lines = once_each(all.iter(), |assumption| (&assumption.text, &assumption.file));
+    lines.map(|(assumption, more)| format!("assumed: {assumption}{more}")).collect()
+}
+
+/// Keeps the first finding of each subject, with a note on how many other files have it. `key` returns subject and file.
+fn once_each<'a, T: 'a>(
+    findings: impl Iterator<Item = &'a T>,
+    key: impl Fn(&'a T) -> (&'a String, &'a String),
+) -> impl Iterator<Item = (&'a T, String)> {
+    let mut groups: Vec<(&T, BTreeSet<&String>)> = Vec::new();
+    for finding in findings {
+        let (subject, file) = key(finding);
+        match groups.iter_mut().find(|(first, _)| key(first).0 == subject) {
+            Some((_, files)) => _ = files.insert(file),
+            None => groups.push((finding, BTreeSet::from([file]))),
         }
     }
-    (!options.is_empty()).then(|| format!("not modelled, without effect: {}", options.join(", ")))
+    groups.into_iter().map(|(first, files)| (first, and_more(files.len())))
+}
+
+/// Lists the unknown options that are neither likely typos nor able to change the result.
+fn ignored(not_modelled: &[NotModelled], not_simulated: &[NotSimulatedAt]) -> Option<String> {
+    let mut seen: BTreeSet<&str> = not_simulated.iter().map(|found| found.what.setting.as_str()).collect();
+    let options = not_modelled.iter().filter(|found| found.nearest.is_none()).map(|found| found.option.as_str());
+    let options: Vec<&str> = options.filter(|option| seen.insert(option)).collect();
+    (!options.is_empty()).then(|| format!("{IGNORED}{}", options.join(", ")))
 }
 
 fn shown(value: &str) -> &str {

@@ -2,6 +2,7 @@
 
 use models::id::{ClusterId, HostId};
 use models::kafka::config::{ConsumerConfig, OffsetReset};
+use models::time::Span;
 
 use super::ImportedCluster;
 use super::place::unused;
@@ -12,6 +13,11 @@ use crate::scenario::{Phases, Restart, Rollback, Scenario, Tcp};
 use crate::topology::{Clock, Disk, Host};
 use crate::workload::{ClientGroup, Workload};
 
+/// Assumed time from restarting a broker until it runs. It is an estimate for a JVM and a modest number of log segments.
+pub(super) const BROKER_START_UP: (Span, Span) = (Span::from_secs(10), Span::from_secs(20));
+/// Most partitions per topic of the default workload.
+pub(super) const MAX_PARTITIONS: u32 = 1_000;
+
 impl ImportedCluster {
     /// The imported cluster with a producer and a consumer in each site, ten topics with the cluster's own defaults, 200
     /// records of 1 kB a second in all, and faults drawn from the seed.
@@ -19,7 +25,10 @@ impl ImportedCluster {
         let mut topology = self.topology.clone();
         let mut hosts = Vec::new();
         for site in self.topology.site_ids() {
-            let name = unused(&format!("app-{}", topology.site_name(site)), &topology);
+            // Host names are ASCII; site names need not be.
+            let site_name = Some(topology.site_name(site)).filter(|name| name.is_ascii());
+            let name = site_name.map_or_else(|| format!("app-{}", site.0 + 1), |name| format!("app-{name}"));
+            let name = unused(&name, &topology);
             hosts.push(HostId(topology.hosts.len() as u16));
             topology.hosts.push(Host {
                 name,
@@ -36,7 +45,7 @@ impl ImportedCluster {
         let first = brokers.first().map(|broker| &broker.config);
         let workload = Workload {
             topics: 10,
-            partitions: first.map_or(1, |config| config.num_partitions.min(1_000) as u16),
+            partitions: first.map_or(1, |config| config.num_partitions.min(MAX_PARTITIONS) as u16),
             replication_factor: self.replication_factor(),
             records_per_second: 200,
             end_offsets_every: None,
@@ -54,7 +63,7 @@ impl ImportedCluster {
         if self.cluster.kafka.quorum.is_none() {
             healthy.push((Gauge::ZooKeeperLeaders, Bound::exactly(1)));
         }
-        Scenario {
+        let mut scenario = Scenario {
             name: name.to_owned(),
             description: "A cluster from an operator's own files.".to_owned(),
             topology,
@@ -62,6 +71,7 @@ impl ImportedCluster {
             workload,
             supervisor: Restart::default(),
             start_up: Default::default(),
+            broker_start_up: Some(self.answers.broker_start_up.unwrap_or(BROKER_START_UP)),
             tcp: Tcp::default(),
             monitoring: Monitoring::default(),
             phases: Phases::default(),
@@ -70,11 +80,14 @@ impl ImportedCluster {
             expect: Expect { steady_state: healthy.clone(), at_end: healthy, ..Expect::default() },
             rollback: Rollback::default(),
             demonstrates: None,
+            not_simulated: Vec::new(),
             cluster_id: ClusterId::default(),
             cluster_name: String::new(),
             others: Vec::new(),
             mirrors: Vec::new(),
-        }
+        };
+        scenario.add_not_simulated(self.not_simulated.iter().map(|found| found.what.clone()));
+        scenario
     }
 
     /// `default.replication.factor`, or more where `min.insync.replicas` could not be met otherwise: operators who leave the

@@ -141,6 +141,8 @@ fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool)
                 assumptions.iter_mut().for_each(|it| lines.place(&mut it.file, &mut it.line));
                 not_modelled.iter_mut().for_each(|it| lines.place(&mut it.file, &mut it.line));
             }
+            let not_simulated = clusters.iter_mut().flat_map(|(_, cluster)| &mut cluster.not_simulated);
+            not_simulated.for_each(|it| lines.place(&mut it.file, &mut it.line));
         }
         Err(errors) => errors.iter_mut().for_each(|it| lines.place(&mut it.file, &mut it.line)),
     }
@@ -260,6 +262,7 @@ impl Imported {
         let copied = if scenario.mirrors.is_empty() { "; nothing is copied between them" } else { "" };
         said.insert(0, format!("the files describe {} clusters: {}{copied}", names.len(), names.join(", ")));
         said.extend(findings.remarks());
+        scenario.add_not_simulated(findings.not_simulated.into_iter().map(|found| found.what));
         // What holds for several clusters is said once.
         let mut once = BTreeSet::new();
         said.retain(|remark| once.insert(remark.clone()));

@@ -177,7 +177,14 @@ pub(super) fn shape(imported: &ImportedCluster) -> String {
 }
 
 const WITHOUT_DEFECTS: &str =
-    "assumed: Kafka and ZooKeeper without any known defect; --kafka-version and --zookeeper-version name releases";
+    "assumed: idealised Kafka and ZooKeeper with no known bugs (change with --kafka-version and --zookeeper-version)";
+
+/// Returns the remarks without the two that every import gets.
+pub(super) fn about_files(imported: &ImportedCluster) -> Vec<String> {
+    let mut remarks = imported.remarks();
+    remarks.retain(|remark| !remark.contains("--broker-start-up") && !remark.starts_with("Default health checks"));
+    remarks
+}
 
 const THREE: &str = "tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir=/d\nclientPort=2181\n\
                      server.1=zk1:2888:3888\nserver.2=zk2:2888:3888\nserver.3=zk3:2888:3888\n";
@@ -283,7 +290,7 @@ fn an_old_protocol_brings_the_defaults_of_its_time() {
         let broker = format!("{BROKER}listeners=PLAINTEXT://kafka1:9092\ninter.broker.protocol.version={protocol}\n");
         let imported = import(&[&broker], ZOO).unwrap();
         let config = &imported.cluster.kafka.brokers[0].config;
-        ((config.zookeeper_session_timeout_ms, config.replica_lag_time_max_ms), imported.remarks())
+        ((config.zookeeper_session_timeout_ms, config.replica_lag_time_max_ms), about_files(&imported))
     };
     assert_eq!(import("3.9"), ((18_000, 30_000), vec![WITHOUT_DEFECTS.to_owned()]));
     for protocol in ["0.9.0.1", "2.3"] {
@@ -303,13 +310,13 @@ fn slips_and_differences_are_told_before_all_else_and_each_option_once() {
     let brokers = [broker(1, "min.insync.replica=2\n"), broker(2, "min.insync.replicas=2\n")];
     let imported = import(&[&brokers[0], &brokers[1]], ZOO).unwrap();
     assert_eq!(
-        imported.remarks(),
+        about_files(&imported),
         [
             "b1:5: `min.insync.replica` is not modelled; did you mean `min.insync.replicas`?",
             "brokers differ in `min.insync.replicas`: 1 at broker 1; 2 at broker 2",
-            "assumed: topics have one replica, as `default.replication.factor` says; --replication-factor gives them more",
+            "assumed: topics have one replica, from `default.replication.factor` (change with --replication-factor)",
             WITHOUT_DEFECTS,
-            "not modelled, without effect: num.network.threads",
+            "Ignored (not simulated): num.network.threads",
         ]
     );
 }
@@ -473,5 +480,5 @@ fn who_dials_every_interface_finds_zookeeper_at_home() {
 #[test]
 fn a_hierarchical_quorum_is_said_to_be_a_plain_one() {
     let remarks = import(&[BROKER], &format!("{ZOO}group.1=1\n")).unwrap().remarks().concat();
-    assert!(remarks.contains("zoo.cfg:3: a majority of all servers is a quorum"), "{remarks}");
+    assert!(remarks.contains("zoo.cfg:3: a majority of all ZooKeeper servers is a quorum"), "{remarks}");
 }

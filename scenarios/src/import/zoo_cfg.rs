@@ -9,6 +9,7 @@ use super::address::{self, split_host};
 use super::properties::Property;
 use super::source::{Source, is_open_number};
 use super::{Findings, Place};
+use crate::not_simulated::{NotSimulated, OBSERVERS};
 
 /// What the files of an ensemble say.
 pub(super) struct ZooCfg {
@@ -156,7 +157,8 @@ impl ZooCfg {
             // Where the data lies is of no consequence to the model. The file of `dynamicConfigFile` is read beside this one.
             "dataDir" | "dataLogDir" | "dynamicConfigFile" | "clientPortAddress" | "secureClientPortAddress" => {}
             "peerType" if value == "observer" => {
-                findings.assume(place, "the file is an observer's; its settings are taken for all servers");
+                findings.assume(place, "this is an observer's file; using its settings for all ZooKeeper servers");
+                findings.unsimulated(place, NotSimulated::new(key, OBSERVERS));
             }
             "peerType" => {}
             _ => {
@@ -171,7 +173,7 @@ impl ZooCfg {
                     }
                     result => {
                         let names = ZooKeeperConfig::table();
-                        findings.applied(place, result, key, names.iter().map(|option| option.name));
+                        findings.applied(place, result, (key, value), names.iter().map(|option| option.name));
                     }
                 }
             }
@@ -212,6 +214,7 @@ fn server(id: &str, property: &Property, place: Place<'_>, findings: &mut Findin
         None | Some("participant") => {}
         Some("observer") => {
             findings.assume(place, format!("`{}` is an observer; it has no vote and is left out", property.key));
+            findings.unsimulated(place, NotSimulated::new(&property.key, OBSERVERS));
             return None;
         }
         Some(role) => {

@@ -158,7 +158,7 @@ impl Setting {
             Self::PermittedLosses => expect.permitted_losses = None,
             Self::KnownBreach(index) => remove(&mut expect.known_breaches, *index),
             Self::Supervisor => scenario.supervisor = Restart::default(),
-            Self::StartUp => scenario.start_up = Default::default(),
+            Self::StartUp => (scenario.start_up, scenario.broker_start_up) = Default::default(),
             Self::Tcp => scenario.tcp = Tcp::default(),
             Self::Monitoring => scenario.monitoring = Monitoring::default(),
             Self::Rollback => scenario.rollback.restart.clear(),

@@ -14,11 +14,14 @@ use models::zk::release::ZooKeeperRelease;
 
 use super::fields::{Fields, Item, join, unknown};
 use super::node::{Key, Value};
+use super::unsupported;
 use crate::cluster::{Broker, Cluster, Controller, FIXED, Kafka, Quorum, ZooKeeper, ZooKeeperServer};
 use crate::topology::Topology;
 
 /// What `mode` is where there is no ZooKeeper.
 const KRAFT: &str = "kraft";
+/// Values of `mode`. Case is ignored, since Kafka writes them "ZooKeeper" and "KRaft".
+const MODES: [&str; 2] = ["zookeeper", KRAFT];
 /// As in `kafka-storage.sh format --initial-controllers`.
 const INITIAL: &str = "initial_controllers";
 /// As in `controller.quorum.bootstrap.servers`.
@@ -34,7 +37,7 @@ pub(super) fn read(item: &Item<'_>, topology: &Topology) -> Cluster {
 /// `zookeeper:` and `kafka:`, among whatever else is said of a cluster.
 pub(super) fn read_systems(fields: &mut Fields<'_>, topology: &Topology) -> Cluster {
     let kafka = fields.optional("kafka");
-    let is_kraft = kafka.as_ref().is_some_and(|item| item.node.text("mode") == Some(KRAFT));
+    let is_kraft = kafka.as_ref().is_some_and(|item| is_kraft(item));
     let zookeeper = if is_kraft { fields.optional("zookeeper") } else { fields.required("zookeeper") };
     if let Some(item) = zookeeper.as_ref().filter(|_| is_kraft) {
         item.error("a cluster in KRaft mode has no ZooKeeper: its controllers stand in `kafka.controllers`");
@@ -43,6 +46,19 @@ pub(super) fn read_systems(fields: &mut Fields<'_>, topology: &Topology) -> Clus
         zookeeper.filter(|_| !is_kraft).map_or_else(ZooKeeper::none, |item| read_zookeeper(&item, topology));
     let kafka = kafka.map_or_else(no_kafka, |item| read_kafka(&item, topology, &zookeeper));
     Cluster { zookeeper, kafka }
+}
+
+fn is_mode(word: &str) -> bool {
+    MODES.iter().any(|mode| mode.eq_ignore_ascii_case(word))
+}
+
+/// Whether to read `kafka` in KRaft mode. With an invalid `mode` the other fields decide, so that it causes one error only.
+fn is_kraft(kafka: &Item<'_>) -> bool {
+    let is_meant = |mode: &str| match is_mode(mode) {
+        true => mode.eq_ignore_ascii_case(KRAFT),
+        false => kafka.node.get("controllers").is_some(),
+    };
+    kafka.node.text("mode").is_some_and(is_meant)
 }
 
 pub(super) fn no_cluster() -> Cluster {
@@ -88,8 +104,10 @@ fn read_zookeeper(item: &Item<'_>, topology: &Topology) -> ZooKeeper {
 
 fn read_kafka(item: &Item<'_>, topology: &Topology, zookeeper: &ZooKeeper) -> Kafka {
     let mut fields = item.fields();
-    let modes = [("zookeeper", false), (KRAFT, true)];
-    let is_kraft = fields.optional("mode").and_then(|mode| mode.choice(&modes)).unwrap_or(false);
+    let is_kraft = is_kraft(item);
+    if let Some(mode) = fields.optional("mode").filter(|mode| !mode.node.scalar().is_some_and(is_mode)) {
+        mode.choice(&MODES.map(|word| (word, ())));
+    }
     let mut kafka = if is_kraft {
         let release = read_release(&mut fields, KraftRelease::parse);
         let controllers =
@@ -352,7 +370,7 @@ pub(super) fn apply_named(item: &Item<'_>, names: &[&str], mut set: impl FnMut(&
         match set(&key.name, text) {
             Ok(()) => {}
             Err(OptionError::NotModelled(name)) => {
-                item.report.error(key.at, &join(&item.path, &name), unknown("option", &name, names));
+                item.report.error(key.at, &join(&item.path, &name), unsupported::option(&name, names));
             }
             Err(OptionError::Invalid { value: wrong, expected, .. }) => {
                 value.error(format!("`{wrong}` is not valid; expected {expected}"));

@@ -28,9 +28,16 @@ pub(super) fn read(item: &Item<'_>, topology: &Topology) -> Expect {
     expect
 }
 
+/// Every word that names an invariant. A renamed invariant has two: its label and its id.
+pub(crate) fn law_words() -> Vec<(&'static str, Law)> {
+    let mut words: Vec<_> = Law::ALL.iter().flat_map(|law| [(law.label(), *law), (law.name(), *law)]).collect();
+    words.dedup();
+    words
+}
+
 /// Each law once.
 fn laws(item: &Item<'_>) -> Vec<Law> {
-    let words: Vec<(&str, Law)> = Law::ALL.iter().map(|law| (law.name(), *law)).collect();
+    let words = law_words();
     let mut laws: Vec<Law> = Vec::new();
     for item in item.list() {
         match item.choice(&words) {

@@ -14,6 +14,7 @@ pub mod name;
 pub(crate) mod node;
 mod root;
 mod topology;
+mod unsupported;
 mod workload;
 mod write;
 
@@ -22,6 +23,7 @@ use std::fmt;
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
 
+pub(crate) use expect::law_words;
 pub(crate) use faults::Given;
 pub use fields::{Fields, Item, unknown};
 pub use node::{Key, Node, Position, Value};
@@ -97,3 +99,5 @@ mod fault_tests;
 mod release_tests;
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod unsupported_tests;

@@ -1,7 +1,6 @@
 //! The scenario as a whole.
 
 use models::id::HostId;
-use models::laws::Law;
 use models::time::Span;
 
 use super::base::{self, Find};
@@ -12,7 +11,7 @@ use crate::expect::{Expect, Gauge};
 use crate::monitoring::Monitoring;
 use crate::scenario::{Demonstration, Phases, Restart, Rollback, Scenario, Tcp};
 use crate::topology::Topology;
-use crate::units;
+use crate::{NotSimulated, units};
 
 /// Most processes of a scenario.
 const MAX_PROCESSES: usize = 10_000;
@@ -35,7 +34,7 @@ fn read(item: &Item<'_>, file_name: &str) -> Scenario {
     let first = clusters.remove(0);
     let monitoring =
         fields.optional("monitoring").map_or_else(Monitoring::default, |item| read_monitoring(&item, &topology));
-    let (supervisor, start_up) =
+    let (supervisor, start_up, broker_start_up) =
         fields.optional("supervisor").map_or_else(Default::default, |item| read_supervisor(&item));
     let mut scenario = Scenario {
         name,
@@ -51,12 +50,14 @@ fn read(item: &Item<'_>, file_name: &str) -> Scenario {
         mirrors: Vec::new(),
         supervisor,
         start_up,
+        broker_start_up,
         tcp: fields.optional("tcp").map_or_else(Tcp::default, |item| read_tcp(&item)),
         phases: fields.optional("phases").map_or_else(Phases::default, |item| read_phases(&item)),
         faults: Vec::new(),
         chaos: None,
         rollback: Rollback::default(),
         demonstrates: fields.optional("demonstrates").and_then(|item| read_demonstration(&item)),
+        not_simulated: fields.optional("not_simulated").map_or_else(Vec::new, |item| read_not_simulated(&item)),
     };
     let expectations = scenario.others.iter().map(|other| &other.expect).chain([&scenario.expect]);
     for gauge in expectations.flat_map(Expect::gauges) {
@@ -88,15 +89,23 @@ fn read(item: &Item<'_>, file_name: &str) -> Scenario {
 
 fn read_demonstration(item: &Item<'_>) -> Option<Demonstration> {
     let mut fields = item.fields();
-    let laws: Vec<(&str, &str)> = Law::ALL.iter().map(|law| (law.name(), law.name())).collect();
-    let law = fields.required("law").and_then(|law| law.choice(&laws));
+    let law = fields.required("law").and_then(|law| law.choice(&super::law_words()));
     let within = fields.optional("within").and_then(|seeds| seeds.integer(1..=10_000)).unwrap_or(1);
     fields.finish();
-    Some(Demonstration { law: law?.to_owned(), within })
+    Some(Demonstration { law: law?.name().to_owned(), within })
 }
 
-/// The restart policy, and the time of a start.
-fn read_supervisor(item: &Item<'_>) -> (Restart, (Span, Span)) {
+fn read_not_simulated(item: &Item<'_>) -> Vec<NotSimulated> {
+    let entries = item.entries("settings and their features, such as `transactional.id: transactions`").into_iter();
+    let read = |feature: &Item<'_>| feature.text("the name of a feature, such as `transactions`").map(str::to_owned);
+    entries.filter_map(|(key, feature)| Some(NotSimulated::new(&key.name, read(&feature)?))).collect()
+}
+
+/// Shortest and longest start-up time.
+type StartUp = (Span, Span);
+
+/// Reads the restart policy, the start-up time of all processes, and that of restarted brokers.
+fn read_supervisor(item: &Item<'_>) -> (Restart, StartUp, Option<StartUp>) {
     let mut fields = item.fields();
     let restart = fields.optional("restart").and_then(|restart| {
         restart.parsed(&format!("`never` or {}", units::SPAN), |text| match text {
@@ -104,9 +113,17 @@ fn read_supervisor(item: &Item<'_>) -> (Restart, (Span, Span)) {
             _ => units::parse_span(text).map(Restart::After),
         })
     });
-    let start_up = fields.optional("start_up").and_then(|item| item.range("times, such as 1s..3s", units::parse_span));
+    let mut start_up = |name| {
+        let item = fields.optional(name)?;
+        let range = item.range("times, such as 1s..3s", units::parse_span)?;
+        if range.1 > MAX_PHASE {
+            item.error(format!("`{name}` is longer than {}", units::show_span(MAX_PHASE)));
+        }
+        Some(range)
+    };
+    let (all, brokers) = (start_up("start_up"), start_up("broker_start_up"));
     fields.finish();
-    (restart.unwrap_or_default(), start_up.unwrap_or_default())
+    (restart.unwrap_or_default(), all.unwrap_or_default(), brokers)
 }
 
 fn read_monitoring(item: &Item<'_>, topology: &Topology) -> Monitoring {

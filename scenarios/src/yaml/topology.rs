@@ -16,7 +16,7 @@ pub(super) fn read(item: &Item<'_>) -> Topology {
         ..Topology::default()
     };
     for site in fields.required("sites").iter().flat_map(Item::list) {
-        if let Some(name) = name(&site, site.text("a name").unwrap_or_default(), &topology) {
+        if let Some(name) = name(&site, site.text("a name").unwrap_or_default(), char::is_alphanumeric, &topology) {
             topology.sites.push(name);
         }
     }
@@ -48,8 +48,10 @@ pub(super) fn read(item: &Item<'_>) -> Topology {
 }
 
 /// A new name of a site or host. Both share one space of names, so that a fault can say `london` or `zk1`.
-fn name(item: &Item<'_>, name: &str, topology: &Topology) -> Option<String> {
-    let valid = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '.' | '_');
+///
+/// Sites are named after racks, which may use any script. Host names are ASCII, as in DNS.
+fn name(item: &Item<'_>, name: &str, is_letter: fn(char) -> bool, topology: &Topology) -> Option<String> {
+    let valid = |c: char| is_letter(c) || matches!(c, '-' | '.' | '_');
     if name.is_empty() {
         return None;
     }
@@ -69,7 +71,7 @@ fn read_hosts(item: &Item<'_>, topology: &mut Topology) {
         if topology.host(&key.name).is_some() {
             continue;
         }
-        let name = name(&host, &key.name, topology);
+        let name = name(&host, &key.name, |c| c.is_ascii_alphanumeric(), topology);
         let mut fields = host.fields();
         let site = fields.required("site").map_or(SiteId(0), |site| site_of(&site, topology));
         let disk = fields.optional("disk").map_or_else(Disk::default, |disk| read_disk(&disk));

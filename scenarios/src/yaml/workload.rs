@@ -15,8 +15,8 @@ use crate::workload::{ClientGroup, SessionConfig, Workload};
 const TOPIC_CREATION: &[(&str, bool)] = &[("admin", false), ("auto", true)];
 /// When clients begin.
 const BEGINNINGS: &[(&str, bool)] = &[("at-once", false), ("fail-over", true)];
-/// Most partitions of a scenario: a hundred times the article's thousand. So many take gigabytes.
-const MAX_PARTITIONS: u32 = 100_000;
+/// Bytes of a record if `record_size` is missing.
+const DEFAULT_RECORD_SIZE: u32 = 1_000;
 
 pub(super) fn no_workload() -> Workload {
     Workload {
@@ -68,11 +68,10 @@ fn read_kafka(item: &Item<'_>, fields: &mut Fields<'_>, topology: &Topology, clu
         stands_by: fields.optional("begins").and_then(|word| word.choice(BEGINNINGS)).unwrap_or(false),
         ..no_workload()
     };
-    if u32::from(workload.topics) * u32::from(workload.partitions) > MAX_PARTITIONS {
-        item.error(format!(
-            "{} topics of {} partitions are more than {MAX_PARTITIONS} partitions",
-            workload.topics, workload.partitions
-        ));
+    if let Err(message) = workload.check_size() {
+        item.error(message);
+        // The rest of the file is read against a deployment, which lists every partition.
+        workload.topics = 1;
     }
     for group in fields.required("producers").iter().flat_map(Item::list) {
         workload.producers.extend(read_group(
@@ -134,10 +133,10 @@ fn read_replication(fields: &mut Fields<'_>, cluster: &Cluster) -> u16 {
 }
 
 fn read_size(fields: &mut Fields<'_>, cluster: &Cluster) -> u32 {
-    let Some(item) = fields.required("record_size") else { return 1 };
+    let most = cluster.kafka.brokers.iter().map(|broker| broker.config.message_max_bytes).min().unwrap_or(u32::MAX);
+    let Some(item) = fields.optional("record_size") else { return DEFAULT_RECORD_SIZE.min(most).max(1) };
     let size = item.parsed(units::SIZE, |text| units::parse_size(text).and_then(|size| u32::try_from(size).ok()));
     let Some(size) = size else { return 1 };
-    let most = cluster.kafka.brokers.iter().map(|broker| broker.config.message_max_bytes).min().unwrap_or(u32::MAX);
     if size == 0 || size > most {
         item.error(format!("a record must have 1 to {most} bytes (`message.max.bytes`)"));
     }

@@ -31,6 +31,11 @@ pub(crate) fn write(scenario: &Scenario) -> String {
     if !scenario.description.is_empty() {
         out.field("description", quoted(&scenario.description));
     }
+    out.map("not_simulated", |out| {
+        for entry in &scenario.not_simulated {
+            out.field(scalar(&entry.setting), scalar(&entry.feature));
+        }
+    });
     out.map("topology", |out| topology(out, &scenario.topology));
     if scenario.cluster_name.is_empty() {
         out.map("cluster", |out| cluster(out, &scenario.cluster, &scenario.topology));
@@ -53,8 +58,9 @@ pub(crate) fn write(scenario: &Scenario) -> String {
     };
     let mut supervisor = Vec::new();
     supervisor.extend((scenario.supervisor != Restart::default()).then_some(("restart", restart)));
-    let (low, high) = scenario.start_up;
-    supervisor.extend((high > Span::ZERO).then(|| ("start_up", format!("{}..{}", show_span(low), show_span(high)))));
+    let range = |(low, high)| format!("{}..{}", show_span(low), show_span(high));
+    supervisor.extend((scenario.start_up.1 > Span::ZERO).then(|| ("start_up", range(scenario.start_up))));
+    supervisor.extend(scenario.broker_start_up.map(|times| ("broker_start_up", range(times))));
     if !supervisor.is_empty() {
         out.field("supervisor", inline(&supervisor));
     }
@@ -448,7 +454,7 @@ fn expect(out: &mut Text, expect: &Expect, topology: &Topology) {
         out.field("permitted_losses", losses);
     }
     if !expect.known_breaches.is_empty() {
-        let laws: Vec<&str> = expect.known_breaches.iter().map(|law| law.name()).collect();
+        let laws: Vec<&str> = expect.known_breaches.iter().map(|law| law.label()).collect();
         out.field("known_breaches", format!("[{}]", laws.join(", ")));
     }
     let bound = |bound: Bound, unit| {

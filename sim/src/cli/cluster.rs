@@ -14,6 +14,9 @@ use scenarios::{Scenario, import};
 use super::experiment::{self, OntoArgs};
 use super::{Failure, chart, input};
 
+/// Longest start-up time that `--broker-start-up` accepts.
+const MAX_START_UP: Span = Span::from_secs(24 * 3600);
+
 /// An operator's own files, and answers to what they leave open.
 #[derive(Clone, Debug, Default, Args)]
 #[command(next_help_heading = "Your own cluster")]
@@ -48,9 +51,12 @@ pub struct ClusterArgs {
     /// What makes a site: `rack` (the default), `host`, `subnet`, or a number of sites to spread the machines over.
     #[arg(long, value_name = "WHAT", value_parser = Sites::parse)]
     pub sites: Option<Sites>,
-    /// Delay between sites, one way. Default: 15ms.
+    /// One-way latency between any two sites. Default: 1ms between availability zones of one region, otherwise 15ms.
     #[arg(long, value_name = "SPAN", value_parser = span)]
     pub wan: Option<Span>,
+    /// Time that a restarted broker takes to start: one value, or a range. Default: 10s..20s.
+    #[arg(long, value_name = "SPAN[..SPAN]", value_parser = start_up)]
+    pub broker_start_up: Option<(Span, Span)>,
     /// Where an experiment of another tool stands in a scenario's place.
     #[command(flatten)]
     pub onto: OntoArgs,
@@ -68,19 +74,42 @@ fn span(text: &str) -> Result<Span, String> {
     parse_span(text).ok_or_else(|| "expected a number with a unit, such as 15ms".to_owned())
 }
 
+fn start_up(text: &str) -> Result<(Span, Span), String> {
+    let (low, high) = text.split_once("..").unwrap_or((text, text));
+    let range = parse_span(low).zip(parse_span(high)).filter(|(low, high)| low <= high && *high <= MAX_START_UP);
+    let longest = show_span(MAX_START_UP);
+    range.ok_or_else(|| format!("expected a time or an ascending range of up to {longest}, such as 30s or 30s..2m"))
+}
+
 /// What a command is to run.
 pub(super) struct Chosen {
     /// The scenario.
     pub scenario: Scenario,
     /// The arguments that name it, as typed and not quoted.
     pub words: Vec<String>,
-    /// What has to be said about an operator's files: options without effect and assumptions, a line each.
+    /// Warnings and assumptions about imported files, one line each.
     pub remarks: Vec<String>,
+    /// Remarks that do not affect the result, such as harmless ignored options.
+    details: Vec<String>,
     /// The experiment of another tool that it was made of.
     pub experiment: Option<experiment::File>,
 }
 
 impl Chosen {
+    fn new(scenario: Scenario, words: Vec<String>, remarks: Vec<String>, experiment: Option<experiment::File>) -> Self {
+        let (details, remarks) = remarks.into_iter().partition(|remark| import::is_detail(remark));
+        Self { scenario, words, remarks, details, experiment }
+    }
+
+    /// Adds the details to the remarks if `verbose` is set.
+    #[must_use]
+    pub(super) fn with_details(mut self, verbose: bool) -> Self {
+        if verbose {
+            self.remarks.append(&mut self.details);
+        }
+        self
+    }
+
     /// Prints the remarks, if there are any.
     pub(super) fn tell(&self, out: &mut impl Write) -> std::io::Result<()> {
         self.remarks.iter().try_for_each(|remark| writeln!(out, "{remark}"))?;
@@ -104,7 +133,7 @@ impl ClusterArgs {
         if let Some(file) = named.map(experiment::File::find).transpose()?.flatten() {
             let placed = experiment::place(&file.scenario_name(), &file, self, &[])?;
             let (scenario, remarks) = (placed.scenario, placed.differences);
-            return Ok(Chosen { scenario, words, remarks, experiment: Some(file) });
+            return Ok(Chosen::new(scenario, words, remarks, Some(file)));
         }
         if let Some(flag) = self.onto.words().first() {
             let what = "belongs to an experiment of another tool; name its file, such as `sim run drill.sh`";
@@ -117,14 +146,14 @@ impl ClusterArgs {
                 return Err(Failure::Input(format!("{} {what}", words[usize::from(named.is_some())])));
             }
             let (scenario, words) = (input::scenario(name)?, vec![name.to_owned()]);
-            return Ok(Chosen { scenario, words, remarks: Vec::new(), experiment: None });
+            return Ok(Chosen::new(scenario, words, Vec::new(), None));
         };
         if let Some(name) = named {
             let (under, more) = scenario.under_faults_of(&input::scenario(name)?).map_err(Failure::Input)?;
             scenario = under;
             remarks.extend(more);
         }
-        Ok(Chosen { scenario, words, remarks, experiment: None })
+        Ok(Chosen::new(scenario, words, remarks, None))
     }
 
     /// The same for a command that may be about the WAN. Most files say nothing of sites: where a WAN is `needed`, or the faults of
@@ -170,8 +199,7 @@ impl ClusterArgs {
         };
         let (mut scenario, mut remarks) = imported.scenario(name).map_err(|errors| input::list(&errors))?;
         remarks.extend(files.left_out());
-        let of_same =
-            |(name, other): &(String, String)| format!("{name} is left out: {other} configures the same node");
+        let of_same = |(name, other): &(String, String)| format!("Skipped {name}: {other} configures the same node");
         remarks.extend(files.variants.iter().map(of_same));
         let told = import::clients(&mut scenario, &borrowed(&files.clients));
         remarks.extend(told.map_err(|errors| input::list(&errors))?);
@@ -219,6 +247,7 @@ impl ClusterArgs {
             replication_factor: self.replication_factor,
             sites: self.sites.unwrap_or_default(),
             wan_delay: self.wan,
+            broker_start_up: self.broker_start_up,
         }
     }
 
@@ -240,6 +269,10 @@ impl ClusterArgs {
             ("--replication-factor", self.replication_factor.map(|factor| factor.to_string())),
             ("--sites", self.sites.map(|sites| sites.to_string())),
             ("--wan", self.wan.map(show_span)),
+            (
+                "--broker-start-up",
+                self.broker_start_up.map(|(low, high)| format!("{}..{}", show_span(low), show_span(high))),
+            ),
         ];
         words.extend(answers.into_iter().filter_map(|(flag, value)| Some([flag.to_owned(), value?])).flatten());
         words.extend(self.onto.words());
@@ -255,7 +288,7 @@ fn two_sites(scenario: &Scenario) -> String {
         format!("{} ({})", topology.site_name(site), hosts.join(", "))
     };
     let sites: Vec<String> = topology.site_ids().map(hosts).collect();
-    format!("assumed: the WAN lies between {}; `broker.rack` or --sites say otherwise", sites.join(" and "))
+    format!("assumed: two sites, {} (change with `broker.rack` or --sites)", sites.join(" and "))
 }
 
 /// Whether a file is of a kind that lies among those of a cluster, so that `conf/*` names it too.
@@ -334,7 +367,7 @@ impl Files {
     /// What is said of files that configure nothing here.
     fn left_out(&self) -> Option<String> {
         let names: Vec<&str> = self.others.iter().map(|(name, _)| name.as_str()).collect();
-        let what = "left out, since they configure neither brokers nor ZooKeeper servers nor clients";
+        let what = "Skipped (not a broker, ZooKeeper or client configuration)";
         (!names.is_empty()).then(|| format!("{what}: {}", names.join(", ")))
     }
 

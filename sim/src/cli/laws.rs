@@ -60,7 +60,7 @@ pub(super) fn laws(args: &LawsArgs) -> Result<Exit, Failure> {
         return explain(&mut out, &name.trim().to_uppercase());
     }
     for law in Law::ALL {
-        writeln!(out, "{:<26} {}", law.name(), law.says())?;
+        writeln!(out, "{:<26} {}{}", law.label(), law.says(), other_id(*law))?;
         writeln!(out, "{:<26}   {}", "", law.source())?;
     }
     writeln!(out, "\nNot judged, and what it would need")?;
@@ -70,22 +70,28 @@ pub(super) fn laws(args: &LawsArgs) -> Result<Exit, Failure> {
     Ok(Exit::Clean)
 }
 
+/// Names the id of a renamed invariant, which JSON and stored files keep.
+fn other_id(law: Law) -> String {
+    if law.name() == law.label() { String::new() } else { format!(" (id in JSON: {})", law.name()) }
+}
+
 fn explain(out: &mut impl Write, name: &str) -> Result<Exit, Failure> {
     if let Some((name, needs)) = NOT_JUDGED.iter().find(|(known, _)| *known == name) {
         writeln!(out, "{name} is not judged. It would need {needs}.")?;
         return Ok(Exit::Clean);
     }
     let Some(law) = Law::named(name) else {
-        let near = hint(name, Law::ALL.iter().map(|law| law.name()));
+        let near = hint(name, Law::ALL.iter().map(|law| law.label()));
         return Err(Failure::Input(format!("there is no law `{name}`{near}; `sim laws` names them all")));
     };
-    writeln!(out, "{name}: {}", law.says())?;
+    let name = law.label();
+    writeln!(out, "{name}: {}{}", law.says(), other_id(law))?;
     if let Some((_, concern, broken)) = CONCERNS.iter().find(|(prefix, ..)| name.starts_with(prefix)) {
         writeln!(out, "\nAbout       {concern}")?;
         writeln!(out, "If broken   {broken}")?;
     }
     writeln!(out, "Source      {}", law.source())?;
-    let breaks = |defect: &&Defect| defect.facts().laws.contains(&name);
+    let breaks = |defect: &&Defect| defect.facts().laws.contains(&law.name());
     let known: Vec<_> = Defect::ALL.iter().filter(breaks).collect();
     if !known.is_empty() {
         writeln!(out, "\nKnown defects that break it")?;

@@ -126,6 +126,7 @@ fn change_cluster(scenario: &mut Scenario, changes: &Changes) -> Result<(), Fail
         positive("partitions", partitions.into())?;
         workload.partitions = partitions;
     }
+    workload.check_size().map_err(|why| Failure::Input(format!("--topics, --partitions: {why}")))?;
     if let Some(rate) = changes.rate {
         workload.records_per_second = positive("rate", rate)?;
     }

@@ -20,6 +20,7 @@ pub(super) fn run(args: &RunArgs) -> Result<Exit, Failure> {
     let mut out = io::BufWriter::new(output::report(args.flags.output.format));
     let chosen =
         args.cluster.choose_with_wan(args.scenario.as_deref(), DEFAULT_SCENARIO, args.flags.cut.cut.is_some())?;
+    let chosen = chosen.with_details(args.flags.output.laws);
     let journal = args.flags.journal.as_deref();
     let journal = journal.map(|path| Journal::new(path, &chosen, &args.cluster.onto.given())).transpose()?;
     match args.flags.output.format {

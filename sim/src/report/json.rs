@@ -147,7 +147,7 @@ impl<W: Write> JsonLines<W> {
         };
         let mut line = json!({
             "type": "law",
-            "law": report.name,
+            "law": report.law.name(),
             "source": report.source,
             "outcome": outcome,
             "judged": report.judged,

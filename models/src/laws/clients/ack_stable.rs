@@ -1,4 +1,4 @@
-//! J-ACK-STABLE, R-NO-GLOBAL-LOSS, and I-EXACTLY-ONCE as to acknowledged records: what was acknowledged at an offset stands
+//! J-ACK-STABLE, R-NO-GLOBAL-LOSS, and I-NO-DUPLICATES as to acknowledged records: what was acknowledged at an offset stands
 //! there in the committed log, or at least in a leader's, and some replica holds it.
 
 use crate::laws::ledger::{Law, Ledger};

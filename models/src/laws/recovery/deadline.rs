@@ -88,7 +88,7 @@ fn bound(facts: &Facts, outage: Span) -> Span {
 /// `B_zk + B_session + B_isr`.
 fn failover(facts: &Facts) -> Span {
     let zk = ELECTION_SETTLES + LONGEST_NOTIFICATION + facts.tick * u64::from(facts.init_limit);
-    let session = facts.session_timeout + SESSION_CREATION;
+    let session = facts.broker_start_up + facts.session_timeout + SESSION_CREATION;
     let isr = facts.replica_lag + FETCH_BACKOFF + BACKLOG;
     zk + session + isr
 }

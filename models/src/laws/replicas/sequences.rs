@@ -1,4 +1,4 @@
-//! I-EXACTLY-ONCE, I-ORDER and I-EPOCH-ORDER: along the committed log of a partition the batches of an idempotent producer
+//! I-NO-DUPLICATES, I-ORDER and I-EPOCH-ORDER: along the committed log of a partition the batches of an idempotent producer
 //! follow each other without a gap, none stands twice, and its epochs never fall. That what was acknowledged stands there at
 //! all is judged with J-ACK-STABLE.
 

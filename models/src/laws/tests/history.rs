@@ -33,6 +33,7 @@ pub(crate) fn facts() -> Facts {
         min_isr: 2,
         unclean_election: false,
         replica_lag: Span::from_secs(30),
+        broker_start_up: Span::ZERO,
         session_timeout: Span::from_secs(18),
         tick: Span::from_secs(2),
         init_limit: 10,

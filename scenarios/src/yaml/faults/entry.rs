@@ -4,6 +4,7 @@ use models::id::ClusterId;
 use models::time::Span;
 
 use super::super::fields::{Fields, Item};
+use super::super::unsupported;
 use super::Targets;
 use super::given::Given;
 use super::targets::{self, any_of};
@@ -124,7 +125,8 @@ impl Targets<'_> {
         if last > phase {
             let verb = if planned.is_permanent() { "begins" } else { "ends" };
             let (last, phase) = (show_span(last), show_span(phase));
-            item.error(format!("{verb} at {last}, after the fault phase of {phase} (`phases.faults`)"));
+            let why = if length.is_none() { restart_length(&planned.fault, item) } else { String::new() };
+            item.error(format!("{verb} at {last}, after the fault phase of {phase} (`phases.faults`){why}"));
         }
         entries.ends.extend(planned.name.clone().map(|name| (name, planned.end() + stagger)));
         match hits {
@@ -190,7 +192,8 @@ fn read_kind(item: &Item<'_>) -> Option<&'static Kind> {
         // However many there are: who looks for one wants to see them all.
         let words: Vec<&str> = Kind::ALL.iter().map(|kind| kind.word).collect();
         let hint = hint(text, words.iter().chain(Kind::ALL.iter().flat_map(|kind| kind.aliases)).copied());
-        item.error(format!("unknown fault `{text}`{hint}; valid: {}", words.join(", ")));
+        let unknown = || format!("unknown fault `{text}`{hint}; valid: {}", words.join(", "));
+        item.error(unsupported::fault(text).unwrap_or_else(unknown));
     }
     found
 }
@@ -269,4 +272,16 @@ fn read_duration(fields: &mut Fields<'_>) -> Span {
         item.parsed(&expected, units::parse_duration)
     });
     duration.unwrap_or_default()
+}
+
+/// Explains the length of a restart, most of which the file does not show. Empty for other faults.
+fn restart_length(fault: &Fault, item: &Item<'_>) -> String {
+    let Fault::Restart { grace, delay, .. } = fault else { return String::new() };
+    let default = if item.node.get("grace").is_none() { " by default" } else { "" };
+    format!(
+        ": a restart can take `grace` ({}{default}, the wait before SIGKILL) plus `delay` ({}); lower `grace` or raise \
+         `phases.faults`",
+        show_span(*grace),
+        show_span(*delay)
+    )
 }

@@ -86,6 +86,7 @@ pub fn scenario(run: &KafkaRun, at: Span) -> Result<Scenario, String> {
         workload: workload(run)?,
         supervisor: if supervised { Restart::After(supervisor) } else { Restart::Never },
         start_up,
+        broker_start_up: None,
         tcp: Tcp::default(),
         phases: Phases {
             warm_up: HEAD_START + start_up.1 + STEADY,
@@ -99,6 +100,7 @@ pub fn scenario(run: &KafkaRun, at: Span) -> Result<Scenario, String> {
         monitoring: Monitoring { hosts: Some(Vec::new()), ..Monitoring::default() },
         rollback: Rollback { restart: started.map(broker).into_iter().collect() },
         demonstrates: None,
+        not_simulated: Vec::new(),
         cluster_id: ClusterId::default(),
         cluster_name: String::new(),
         others: Vec::new(),

@@ -299,6 +299,7 @@ fn facts(servers: u16) -> Facts {
         min_isr: 1,
         unclean_election: false,
         replica_lag: Span::ZERO,
+        broker_start_up: Span::ZERO,
         session_timeout: TIMEOUT,
         tick: Span::from_secs(2),
         init_limit: 10,

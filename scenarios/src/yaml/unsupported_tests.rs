@@ -1,0 +1,58 @@
+//! Valid Kafka that the model lacks, and other inputs whose errors once misled.
+
+use crate::Scenario;
+
+fn errors(text: &str) -> Vec<String> {
+    let errors = Scenario::parse("mine.yaml", &format!("base: kraft-stretch-cluster\n{text}")).unwrap_err();
+    errors.into_iter().map(|error| error.message).collect()
+}
+
+fn client(role: &str, option: &str) -> String {
+    let scenario = Scenario::library("kraft-stretch-cluster").unwrap();
+    format!("workload: {{{role}: [{{host: {}, options: {{{option}}}}}]}}", scenario.topology.hosts[0].name)
+}
+
+#[test]
+fn unsupported_features_are_not_reported_as_typing_errors() {
+    for (text, expected) in [
+        (client("producers", "transactional.id: a"), "`transactional.id` is not modelled (transactions); remove it"),
+        (client("consumers", "isolation.level: read_committed"), "`isolation.level` is not modelled (transactions)"),
+        (client("consumers", "group.protocol: consumer"), "not modelled (KIP-848 rebalance protocol)"),
+        (client("consumers", "group.instance.id: a"), "not modelled (static group membership)"),
+        (client("consumers", "group.id: a"), "give consumers a `group`"),
+        (client("producers", "message.timeout.ms: 1"), "only the Java client is modelled; use `delivery.timeout.ms`"),
+        (client("producers", "batch.num.messages: 1"), "only the Java client is modelled; remove it"),
+        (client("producers", "akcs: 1"), "did you mean `acks`?"),
+        ("cluster: {kafka: {options: {log.cleanup.policy: compact}}}".to_owned(), "not modelled (log compaction)"),
+        ("schedule: {faults: [{at: 1s, fault: reassign}]}".to_owned(), "partition reassignment is not modelled"),
+        ("schedule: {faults: [{at: 1s, fault: upgrade-kraft}]}".to_owned(), "did you mean `upgrade-kraft-version`?"),
+    ] {
+        let errors = errors(&text);
+        assert!(errors.len() == 1 && errors[0].contains(expected), "{text}: {errors:?}");
+    }
+}
+
+#[test]
+fn the_mode_may_have_kafkas_spelling_and_a_wrong_one_is_one_error() {
+    let read = Scenario::parse("mine.yaml", "base: kraft-stretch-cluster\ncluster: {kafka: {mode: KRaft}}").unwrap();
+    assert!(read.is_kraft());
+    let expected = "unknown value `raft`; did you mean `kraft`?; valid: zookeeper, kraft";
+    assert_eq!(errors("cluster: {kafka: {mode: raft}}"), [expected]);
+}
+
+#[test]
+fn records_have_a_default_size_that_brokers_accept() {
+    for (limit, expected) in [(1_000_000, 1_000), (300, 300)] {
+        let text = format!(
+            "base: stretch-cluster\nworkload: {{record_size: }}\ncluster: {{kafka: {{options: {{message.max.bytes: {limit}}}}}}}"
+        );
+        assert_eq!(Scenario::parse("mine.yaml", &text).unwrap().workload.record_size, expected);
+    }
+}
+
+#[test]
+fn a_restart_that_ends_too_late_names_its_default_grace() {
+    let errors =
+        errors("phases: {faults: 90s}\nschedule: {faults: [{at: 5s, fault: restart, process: broker1, delay: 15s}]}");
+    assert!(errors[0].contains("`grace` (90s by default, the wait before SIGKILL) plus `delay` (15s)"), "{errors:?}");
+}

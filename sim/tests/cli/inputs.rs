@@ -1,0 +1,137 @@
+//! Imported files: what is assumed, what is not simulated, and which limits apply.
+
+use std::fs;
+use std::path::Path;
+
+use scenarios::Scenario;
+use tempfile::TempDir;
+
+use super::{errors, folder, sim, text};
+
+const NODES: [&str; 3] = ["1.properties", "2.properties", "3.properties"];
+const SMALL: [&str; 6] = ["--topics", "1", "--partitions", "3", "--rate", "10"];
+
+/// A directory with three combined KRaft nodes in three availability zones, and the files in `more`.
+fn zones(more: &[(&str, &str)]) -> TempDir {
+    let folder = folder();
+    for ((id, zone), name) in (1..).zip(["a", "b", "c"]).zip(NODES) {
+        let node = format!(
+            "process.roles=broker,controller\nnode.id={id}\nbroker.rack=eu-west-1{zone}\n\
+             controller.quorum.voters=1@kafka1:9093,2@kafka2:9093,3@kafka3:9093\ncontroller.listener.names=CONTROLLER\n\
+             listeners=PLAINTEXT://kafka{id}:9092,CONTROLLER://kafka{id}:9093\n\
+             default.replication.factor=3\nmin.insync.replicas=2\noffsets.topic.num.partitions=2\nnum.network.threads=8\n"
+        );
+        fs::write(folder.path().join(name), node).unwrap();
+    }
+    more.iter().for_each(|(name, text)| fs::write(folder.path().join(name), text).unwrap());
+    folder
+}
+
+/// Runs a command that must exit with `status`, and returns both of its outputs.
+fn exits(status: i32, folder: &Path, args: &[&[&str]]) -> String {
+    let output = sim(folder, &args.concat());
+    let all = text(&output) + &errors(&output);
+    assert_eq!(output.status.code(), Some(status), "{args:?}:\n{all}");
+    all
+}
+
+#[test]
+fn unsimulated_features_survive_import_run_and_replay_file() {
+    let folder = zones(&[("p.properties", "acks=all\ntransactional.id=payments-1\ncompression.type=lz4\n")]);
+    let imported = exits(0, folder.path(), &[&["import", "p.properties", "-o", "mine.yaml"], &NODES]);
+    for line in [
+        "not simulated: p.properties:2: transactions (transactional.id)",
+        "Ignored (not simulated): num.network.threads",
+        "Ignored (not simulated): compression.type",
+        "Default health checks (not from your files)",
+    ] {
+        assert!(imported.contains(line), "{line}:\n{imported}");
+    }
+    exits(0, folder.path(), &[&["run", "mine.yaml", "--duration", "1s", "--record", "run.flt"], &SMALL]);
+    let record = replay::file::read(&folder.path().join("run.flt")).unwrap();
+    let listed: Vec<String> = record.scenario.not_simulated().iter().map(ToString::to_string).collect();
+    assert_eq!(listed, ["transactions (transactional.id)"]);
+}
+
+#[test]
+fn a_run_lists_harmless_options_only_with_verbose() {
+    let folder = zones(&[("c.properties", "group.id=payments\nisolation.level=read_committed\n")]);
+    let run = |flags: &[&str]| {
+        exits(0, folder.path(), &[&["run", "--duration", "1s"], flags, &SMALL, &["--cluster", "c.properties"], &NODES])
+    };
+    let (short, verbose) = (run(&[]), run(&["--verbose"]));
+    assert!(short.contains("transactions (isolation.level)") && !short.contains("num.network.threads"), "{short}");
+    assert!(verbose.contains("Ignored (not simulated): num.network.threads"), "{verbose}");
+    assert!(verbose.contains("I-NO-DUPLICATES") && !verbose.contains("I-EXACTLY-ONCE"), "{verbose}");
+}
+
+#[test]
+fn the_renamed_invariant_keeps_its_id() {
+    let folder = folder();
+    for name in ["I-NO-DUPLICATES", "I-EXACTLY-ONCE"] {
+        let explained = exits(0, folder.path(), &[&["laws", name]]);
+        assert!(explained.starts_with("I-NO-DUPLICATES: ") && explained.contains("I-EXACTLY-ONCE"), "{explained}");
+        let file =
+            format!("base: stretch-cluster\nexpect: {{known_breaches: [{name}]}}\ndemonstrates: {{law: {name}}}");
+        let scenario = Scenario::parse("mine.yaml", &file).unwrap();
+        assert_eq!(scenario.expect.known_breaches, [models::laws::Law::ExactlyOnce]);
+        assert_eq!(scenario.demonstrates.unwrap().law, "I-EXACTLY-ONCE");
+    }
+    let run = ["run", "--duration", "1s", "--format", "json", "--no-observations", "--known-breach", "I-EXACTLY-ONCE"];
+    let json = exits(0, folder.path(), &[&run, &SMALL]);
+    assert!(json.contains(r#""law":"I-EXACTLY-ONCE""#), "{json}");
+}
+
+/// Seconds from the exit of broker 1 until it runs again, when it is restarted with these flags of `sim import`.
+fn seconds_down(flags: &[&str]) -> u64 {
+    let restart = "base: mine.yaml\nphases: {faults: 20s}\n\
+                   schedule: {faults: [{at: 1s, fault: restart, process: broker1, grace: 15s}]}";
+    let folder = zones(&[("restart.yaml", restart)]);
+    let imported = exits(0, folder.path(), &[&["import", "-o", "mine.yaml"], flags, &NODES]);
+    assert_eq!(
+        imported.contains("assumed: a restarted broker takes 10s to 20s to start"),
+        flags.is_empty(),
+        "{imported}"
+    );
+    let json = exits(0, folder.path(), &[&["run", "restart.yaml", "--format", "json"], &SMALL]);
+    let lines: Vec<serde_json::Value> = json.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let broker = lines[0]["processes"].as_array().unwrap().iter().find(|process| process["name"] == "broker1").unwrap();
+    let of_broker: Vec<_> = lines.iter().filter(|line| line["process"] == broker["id"]).collect();
+    let last =
+        |kind: &str| of_broker.iter().rfind(|line| line["what"]["kind"] == kind).unwrap()["at"].as_u64().unwrap();
+    (last("up") - last("down")) / 1_000_000_000
+}
+
+#[test]
+fn an_imported_broker_takes_the_stated_time_to_restart() {
+    assert!((10..=20).contains(&seconds_down(&[])));
+    // Longer than recovery may take without it: the run must still pass.
+    assert_eq!(seconds_down(&["--broker-start-up", "4m"]), 240);
+    let refused = exits(2, folder().path(), &[&["import", "--broker-start-up", "20s..10s"]]);
+    assert!(refused.contains("ascending range"), "{refused}");
+}
+
+#[test]
+fn a_rolling_restart_without_start_up_time_gets_a_warning() {
+    let roll = "base: kraft-stretch-cluster\nphases: {faults: 20s}\n\
+                schedule: {faults: [{at: 1s, every: 5s, fault: restart, process: [broker1, broker2], grace: 10s}]}\nexpect:\n";
+    let folder = zones(&[("instant.yaml", roll), ("slow.yaml", &format!("{roll}supervisor: {{broker_start_up: 1s}}"))]);
+    for (file, is_warned) in [("instant.yaml", true), ("slow.yaml", false)] {
+        let run = exits(0, folder.path(), &[&["run", file], &SMALL]);
+        assert_eq!(run.contains("restarted brokers start in 0 s"), is_warned, "{run}");
+    }
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn too_many_partitions_are_refused_before_they_are_listed() {
+    let folder = zones(&[("wide.yaml", "base: stretch-cluster\nworkload: {topics: 10000, partitions: 10000}")]);
+    for args in [&["run", "--topics", "10000", "--partitions", "10000"][..], &["run", "wide.yaml"]] {
+        // Listing them takes more than a gigabyte, so the command would abort under this limit.
+        let mut limited = std::process::Command::new("sh");
+        limited.args(["-c", "ulimit -d 400000; exec \"$@\"", "sh", env!("CARGO_BIN_EXE_sim")]).args(args);
+        let output = limited.current_dir(folder.path()).output().unwrap();
+        assert_eq!(output.status.code(), Some(2), "{}", errors(&output));
+        assert!(errors(&output).contains("more than 100000 partitions"), "{}", errors(&output));
+    }
+}
