@@ -12,6 +12,7 @@
 pub mod bridge;
 pub mod file;
 mod format3;
+pub mod impact;
 pub mod player;
 pub mod record;
 pub mod shrink;

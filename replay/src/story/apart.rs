@@ -6,9 +6,10 @@ use models::time::{Instant, Span};
 use scenarios::deployment::{Deployment, Process, ProcessKind};
 
 use super::figures::{Figures, Summary};
-use super::mirrors;
 use super::names::Names;
 use super::timeline::{Line, Timeline};
+use super::{mirrors, outages};
+use crate::impact::Impact;
 use crate::verdict::judge::Judgement;
 use crate::verdict::mirrors::MirrorVerdict;
 
@@ -90,8 +91,13 @@ pub struct Story {
 impl Story {
     /// A story that has not begun.
     pub fn new(deployment: &Deployment) -> Self {
-        let processes = Names::new(deployment.processes.iter().map(|process| process.name.clone()));
-        let clusters = Apart::new(deployment, |cluster| (cluster, Timeline::new(processes.clone())));
+        Self::starting_at(deployment, Instant::ZERO)
+    }
+
+    /// The same for a run whose warm-up ends at `start`.
+    pub fn starting_at(deployment: &Deployment, start: Instant) -> Self {
+        let processes = Names::of(deployment);
+        let clusters = Apart::new(deployment, |cluster| (cluster, Timeline::starting_at(processes.clone(), start)));
         let names = clusters.all().iter().map(|(cluster, _)| deployment.cluster_name(*cluster).to_owned()).collect();
         Self { clusters, names }
     }
@@ -116,6 +122,21 @@ impl Story {
         lines.sort_by_key(|line| line.at);
         lines
     }
+
+    /// Like [`Self::finish`], with the causes, skipped records and metadata stalls of the run's `impact`.
+    pub fn finish_with(
+        self,
+        now: Instant,
+        mirrors: &[MirrorVerdict],
+        impact: &Impact,
+        deployment: &Deployment,
+    ) -> Vec<Line> {
+        let (mut lines, names) = (self.finish(now, mirrors), Names::of(deployment));
+        let line = |(cluster, at, event)| of_cluster(Line::new(at, event, &names), deployment.cluster_name(cluster));
+        lines.extend(outages::of_impact(impact, deployment).into_iter().map(line));
+        lines.sort_by_key(|line| line.at);
+        lines
+    }
 }
 
 /// The line with the name of its cluster, unless a process in it says that.
@@ -128,7 +149,8 @@ fn of_cluster(line: Line, name: &str) -> Line {
 #[test]
 fn lines_that_name_no_process_name_their_cluster() {
     let told = |topic, text: &str| {
-        let line = Line { at: Instant::ZERO, until: Instant::ZERO, topic, text: text.to_owned() };
+        let event = super::event::Event::StallsEnded { resumed: true };
+        let line = Line { at: Instant::ZERO, until: Instant::ZERO, topic, text: text.to_owned(), event };
         of_cluster(line, "west").text
     };
     assert_eq!(told("monitor", "ActiveControllerCount is 0"), "west: ActiveControllerCount is 0");
@@ -154,9 +176,13 @@ impl Apart<Figures> {
         }
         let each: Vec<Summary> =
             self.all().iter().zip(judgements).map(|(figures, (_, judgement))| figures.of(ended, judgement)).collect();
-        let all = each.iter().cloned().reduce(join).expect("every judgement is of a cluster");
-        (all, each)
+        (combine(&each), each)
     }
+}
+
+/// The figures of one or more clusters together.
+pub(crate) fn combine(each: &[Summary]) -> Summary {
+    each.iter().cloned().reduce(join).expect("a run has a cluster")
 }
 
 /// Counts add up; of times the worst counts.

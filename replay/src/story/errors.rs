@@ -1,26 +1,49 @@
-//! The errors with which several requests have failed.
+//! Counts of failed requests by error.
 
 use std::collections::BTreeMap;
 use std::fmt;
 
 use models::kafka::protocol::ErrorCode;
+use serde::{Serialize, Serializer};
 
 use super::grouped;
 
-/// How often each error was met. It reads `RequestTimedOut` if there is one kind, else `15 RequestTimedOut, 3 UnknownMemberId`.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Errors(BTreeMap<ErrorCode, u64>);
+/// Number of failures per error. It prints as `REQUEST_TIMED_OUT` for one kind, else as `15 REQUEST_TIMED_OUT, 3 UNKNOWN_MEMBER_ID`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Errors(BTreeMap<ErrorCode, u64>);
 
 impl Errors {
-    /// One more request has failed.
-    pub(super) fn add(&mut self, error: ErrorCode) {
+    /// Counts one failure.
+    pub fn add(&mut self, error: ErrorCode) {
         *self.0.entry(error).or_default() += 1;
     }
 
-    /// How many have.
-    pub(super) fn count(&self) -> u64 {
+    /// Adds the failures of `other`.
+    pub fn merge(&mut self, other: &Self) {
+        other.0.iter().for_each(|(error, count)| *self.0.entry(*error).or_default() += count);
+    }
+
+    /// Number of failures.
+    pub fn count(&self) -> u64 {
         self.0.values().sum()
     }
+
+    /// Number of failures with one error.
+    pub fn of(&self, error: ErrorCode) -> u64 {
+        self.0.get(&error).copied().unwrap_or(0)
+    }
+}
+
+/// An error's name in Kafka's protocol guide, such as `NOT_ENOUGH_REPLICAS`.
+pub fn error_name(error: ErrorCode) -> String {
+    let mut name = String::new();
+    for letter in format!("{error:?}").chars() {
+        if letter.is_ascii_uppercase() && !name.is_empty() {
+            name.push('_');
+        }
+        name.push(letter.to_ascii_uppercase());
+    }
+    name
 }
 
 impl fmt::Display for Errors {
@@ -28,9 +51,16 @@ impl fmt::Display for Errors {
         let mut kinds: Vec<_> = self.0.iter().collect();
         kinds.sort_by_key(|(_, count)| std::cmp::Reverse(**count));
         if let [(only, _)] = kinds[..] {
-            return write!(f, "{only:?}");
+            return f.write_str(&error_name(*only));
         }
-        let kinds: Vec<_> = kinds.iter().map(|(error, count)| format!("{} {error:?}", grouped(**count))).collect();
+        let kinds: Vec<_> =
+            kinds.iter().map(|(error, count)| format!("{} {}", grouped(**count), error_name(**error))).collect();
         f.write_str(&kinds.join(", "))
+    }
+}
+
+impl Serialize for Errors {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(self.0.iter().map(|(error, count)| (error_name(*error), count)))
     }
 }

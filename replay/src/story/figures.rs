@@ -8,10 +8,11 @@ use models::observation::{Observation, Observed, ZkRole};
 use models::time::{Instant, Span};
 use serde::Serialize;
 
+use super::errors::Errors;
 use super::phases::{PhaseSummary, Phases};
 use super::sessions::{SessionFigures, SessionSummary};
 use crate::verdict::judge::Judgement;
-use crate::verdict::losses::{Losses, Lost};
+use crate::verdict::losses::{Loss, Losses, Lost};
 use crate::verdict::sends::{Early, Waiting};
 
 /// A record acknowledged later than this counts as unavailability: an application would have noticed.
@@ -35,6 +36,10 @@ pub struct Figures {
     isr: BTreeMap<TopicPartition, usize>,
     last_controller: Option<ProcessId>,
     polled: u64,
+    /// Offset after the last record of the warm-up. Reads below it are not counted, just as those writes are not.
+    warm_up_end: BTreeMap<TopicPartition, u64>,
+    rejected: Errors,
+    indeterminate: Errors,
     losses: Losses,
     sessions: SessionFigures,
     phases: Phases,
@@ -142,7 +147,7 @@ pub struct Summary {
     pub longest_wait_process: Option<ProcessId>,
     /// Acknowledged records that are gone in the end.
     pub lost: Lost,
-    /// Records that consumers read, over the whole run.
+    /// Records delivered to consumers, summed over all consumers. Records of the warm-up are not counted.
     pub polled: u64,
     /// Of applications that write to ZooKeeper itself.
     pub sessions: SessionSummary,
@@ -180,6 +185,9 @@ impl Figures {
             isr: BTreeMap::new(),
             last_controller: None,
             polled: 0,
+            warm_up_end: BTreeMap::new(),
+            rejected: Errors::default(),
+            indeterminate: Errors::default(),
             losses: Losses::default(),
             sessions: SessionFigures::new(start),
             phases: Phases::default(),
@@ -188,9 +196,19 @@ impl Figures {
 
     /// Takes an observation.
     pub fn observe(&mut self, seen: &Observed) {
+        self.record(seen);
+    }
+
+    /// Takes an observation and returns the loss that it reveals.
+    pub(crate) fn record(&mut self, seen: &Observed) -> Option<Loss> {
         let counting = seen.at >= self.start;
-        self.losses.observe(seen);
         let early = self.early.observe(&seen.what, counting);
+        if let Observation::SendOk { partition, offset: Some(offset), .. } = seen.what
+            && (early || !counting)
+        {
+            let end = self.warm_up_end.entry(partition).or_default();
+            *end = (*end).max(offset + 1);
+        }
         let count = u64::from(counting);
         self.phases.observe(seen.at, &seen.what);
         match &seen.what {
@@ -210,14 +228,23 @@ impl Figures {
                     self.phases.acknowledged(seen.at, *latency, *latency <= PROMPT);
                 }
             }
-            Observation::SendFail { .. } if !early => self.counts.refused += count,
-            Observation::SendUnknown { .. } if !early => self.counts.unknown += count,
+            Observation::SendFail { error, .. } if counting && !early => {
+                self.counts.refused += 1;
+                self.rejected.add(*error);
+            }
+            Observation::SendUnknown { error, .. } if counting && !early => {
+                self.counts.unknown += 1;
+                self.indeterminate.add(*error);
+            }
             Observation::LastRead => {
                 let waits = self.waiting.values_mut().chain(self.producers.values_mut());
                 waits.chain([&mut self.waiting_for_any]).for_each(|waiting| waiting.ends(seen.at));
                 self.sessions.stop(seen.at);
             }
-            Observation::Poll { values, .. } => self.polled += values.len() as u64,
+            Observation::Poll { partition, base_offset, values, .. } if counting => {
+                let old = self.warm_up_end.get(partition).map_or(0, |end| end.saturating_sub(*base_offset));
+                self.polled += (values.len() as u64).saturating_sub(old);
+            }
             Observation::ControllerBegin { .. } => {
                 let before = self.last_controller.replace(seen.process);
                 self.counts.controller_elections += count;
@@ -247,6 +274,16 @@ impl Figures {
             Observation::Down { .. } => self.counts.deaths += count,
             _ => {}
         }
+        self.losses.observe(seen)
+    }
+
+    pub(crate) fn losses(&self) -> &Losses {
+        &self.losses
+    }
+
+    /// Rejected and indeterminate sends, by error.
+    pub(crate) fn failed_sends(&self) -> (&Errors, &Errors) {
+        (&self.rejected, &self.indeterminate)
     }
 
     fn acknowledged(&mut self, latency: Span) {

@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use models::id::{Group, ProcessId, TopicPartition};
-use models::observation::{GroupState, Observation, Observed, RemovalReason};
+use models::observation::{GroupState, Observation, Observed};
 use models::time::{Instant, Span};
 
 use super::errors::Errors;
-use super::many;
+use super::event::{Event, GroupChange};
 use super::names::Names;
-use super::timeline::{Line, OUTAGE};
+use super::timeline::{Entry, Line, OUTAGE, lines};
 
 /// Lags are looked at this often.
 const LOOK: Span = Span::from_secs(1);
@@ -18,7 +18,7 @@ const LOOK: Span = Span::from_secs(1);
 #[derive(Clone, Debug)]
 pub struct GroupStory {
     names: Names,
-    lines: Vec<Line>,
+    entries: Vec<Entry>,
     /// Where each process's positions count.
     members: BTreeMap<ProcessId, Group>,
     groups: BTreeMap<Group, Reading>,
@@ -43,6 +43,8 @@ struct Reading {
 struct Episode {
     line: usize,
     worst: u64,
+    /// Whether an offset reset has moved the group forward.
+    skipped: bool,
 }
 
 impl GroupStory {
@@ -50,7 +52,7 @@ impl GroupStory {
     pub fn new(names: Names) -> Self {
         Self {
             names,
-            lines: Vec::new(),
+            entries: Vec::new(),
             members: BTreeMap::new(),
             groups: BTreeMap::new(),
             ends: BTreeMap::new(),
@@ -76,24 +78,31 @@ impl GroupStory {
             Observation::Poll { partition, base_offset, values, .. } => {
                 self.reads(who, *partition, base_offset + values.len() as u64);
             }
-            Observation::FirstPosition { partition, offset } => self.reads(who, *partition, *offset),
+            Observation::FirstPosition { partition, offset: to } | Observation::PositionReset { partition, to, .. } => {
+                self.resets(who, *partition, *to);
+            }
             Observation::Down { .. } => self.lose_coordinator(at, who, None),
             Observation::CoordinatorUnloaded { partition, .. } => self.lose_coordinator(at, who, Some(*partition)),
             Observation::CommitFailed { group, error, .. } => {
                 let reading = self.groups.entry(group.clone()).or_default();
-                let (line, errors) = reading.failing.get_or_insert_with(|| (self.lines.len(), Errors::default()));
+                let (line, errors) = reading.failing.get_or_insert_with(|| (self.entries.len(), Errors::default()));
                 errors.add(*error);
-                let (line, text) = (*line, format!("{group}: {} failed ({errors})", many(errors.count(), "commit")));
-                self.tell(at, line, text);
+                let event = Event::Group {
+                    group: group.clone(),
+                    change: GroupChange::CommitsFailed { errors: errors.clone() },
+                };
+                match self.entries.get_mut(*line) {
+                    Some(entry) => *entry = (entry.0, at, event),
+                    None => self.entries.push((at, at, event)),
+                }
             }
             Observation::CommitAccepted { group, .. } => {
                 let failed = self.groups.get_mut(group).and_then(|reading| reading.failing.take());
                 if let Some((line, _)) = failed {
-                    let text = format!("{group} commits again, after {}", at - self.lines[line].at);
-                    self.line(at, text);
+                    self.push(at, group.clone(), GroupChange::CommitsResumed { after: at - self.entries[line].0 });
                 }
             }
-            what => self.on_coordinator(at, who, what),
+            _ => self.on_coordinator(seen),
         }
         if at.since(self.looked_at) >= LOOK {
             self.look(at);
@@ -104,9 +113,18 @@ impl GroupStory {
     pub fn finish(mut self, now: Instant) -> Vec<Line> {
         let behind = self.groups.iter().filter_map(|(group, reading)| Some((group.clone(), reading.lag?)));
         for (group, Episode { line, .. }) in behind.collect::<Vec<_>>() {
-            self.line(now, format!("{group} has not caught up, after {}", now - self.lines[line].at));
+            self.push(now, group, GroupChange::StillLagging { after: now - self.entries[line].0 });
         }
-        self.lines
+        lines(self.entries, &self.names).collect()
+    }
+
+    fn resets(&mut self, who: ProcessId, partition: TopicPartition, to: u64) {
+        if let Some(reading) = self.members.get(&who).and_then(|group| self.groups.get_mut(group))
+            && let Some(lag) = &mut reading.lag
+        {
+            lag.skipped |= reading.positions.get(&partition).is_some_and(|position| *position < to);
+        }
+        self.reads(who, partition, to);
     }
 
     fn reads(&mut self, who: ProcessId, partition: TopicPartition, position: u64) {
@@ -122,48 +140,29 @@ impl GroupStory {
         };
         for (group, reading) in &mut self.groups {
             if reading.coordinator.take_if(|coordinator| lost(*coordinator)).is_some() {
-                let text = format!("{group} has lost its coordinator, {}", self.names.process(who));
-                self.lines.push(Line { at, until: at, topic: "group", text });
+                let change = GroupChange::CoordinatorLost { coordinator: who };
+                self.entries.push((at, at, Event::Group { group: group.clone(), change }));
             }
         }
     }
 
-    fn on_coordinator(&mut self, at: Instant, process: ProcessId, what: &Observation) {
-        let who = self.names.process(process);
-        let text = match what {
-            Observation::CoordinatorLoaded { partition, leader_epoch, groups, offsets } if *groups > 0 => {
-                let of = format!(
-                    "{} with {}",
-                    many((*groups).into(), "group"),
-                    many((*offsets).into(), "committed position")
-                );
-                format!("{who} coordinates {partition} from epoch {leader_epoch} on: {of}")
+    fn on_coordinator(&mut self, seen: &Observed) {
+        let has_line = match &seen.what {
+            Observation::CoordinatorLoaded { groups, .. } => *groups > 0,
+            Observation::GroupState { partition, group, state, .. } => {
+                self.groups.entry(group.clone()).or_default().coordinator = Some((seen.process, *partition));
+                *state == GroupState::PreparingRebalance
             }
-            Observation::GroupState { partition, group, state, generation, members } => {
-                self.groups.entry(group.clone()).or_default().coordinator = Some((process, *partition));
-                if *state != GroupState::PreparingRebalance {
-                    return;
-                }
-                format!("{group} rebalances at {who}: generation {generation}, {}", many((*members).into(), "member"))
-            }
-            Observation::GroupAssigned { group, generation, assignment } => {
-                format!(
-                    "{group} is stable at {who}: generation {generation}, {}",
-                    many(assignment.len() as u64, "member")
-                )
-            }
-            Observation::MemberRemoved { group, member, reason, .. } => {
-                let why = match reason {
-                    RemovalReason::SessionTimeout => "was silent",
-                    RemovalReason::NotRejoined => "did not join in time",
-                    RemovalReason::NotSynced => "did not ask for its share",
-                    RemovalReason::Left => "left",
-                };
-                format!("{group} loses {member} at {who}: it {why}")
-            }
-            _ => return,
+            Observation::GroupAssigned { .. } | Observation::MemberRemoved { .. } => true,
+            _ => false,
         };
-        self.line(at, text);
+        if has_line {
+            self.entries.push((
+                seen.at,
+                seen.at,
+                Event::Observed { process: seen.process, observation: seen.what.clone() },
+            ));
+        }
     }
 
     /// Looks which groups have left records unread for as long as an outage takes to be told.
@@ -188,7 +187,8 @@ impl GroupStory {
                 (None, true) => told.push((group.clone(), None, unread)),
                 (Some(lag), true) => {
                     let worst = lag.worst.max(unread);
-                    self.lines[lag.line].text = format!("{group} falls behind, by up to {}", many(worst, "record"));
+                    self.entries[lag.line].2 =
+                        Event::Group { group: group.clone(), change: GroupChange::Lagging { records: worst } };
                     reading.lag = Some(Episode { worst, ..lag });
                 }
                 (Some(lag), false) => told.push((group.clone(), Some(lag), 0)),
@@ -197,29 +197,20 @@ impl GroupStory {
         }
         for (group, ended, unread) in told {
             match ended {
-                Some(Episode { line, .. }) => {
-                    let text = format!("{group} has caught up, after {}", now - self.lines[line].at);
-                    self.line(now, text);
+                Some(Episode { line, skipped, .. }) => {
+                    self.push(now, group, GroupChange::LagEnded { after: now - self.entries[line].0, skipped });
                 }
                 None => {
-                    let line = self.lines.len();
-                    self.line(now, format!("{group} falls behind, by up to {}", many(unread, "record")));
-                    self.groups.entry(group).or_default().lag = Some(Episode { line, worst: unread });
+                    let line = self.entries.len();
+                    self.push(now, group.clone(), GroupChange::Lagging { records: unread });
+                    self.groups.entry(group).or_default().lag = Some(Episode { line, worst: unread, skipped: false });
                 }
             }
         }
     }
 
-    fn line(&mut self, at: Instant, text: String) {
-        self.lines.push(Line { at, until: at, topic: "group", text });
-    }
-
-    /// Writes a line, or says more in it.
-    fn tell(&mut self, at: Instant, line: usize, text: String) {
-        match self.lines.get_mut(line) {
-            Some(line) => (line.until, line.text) = (at, text),
-            None => self.line(at, text),
-        }
+    fn push(&mut self, at: Instant, group: Group, change: GroupChange) {
+        self.entries.push((at, at, Event::Group { group, change }));
     }
 }
 
@@ -267,7 +258,10 @@ mod tests {
             (4, READER, failed()),
             (5, BROKER, down),
         ]);
-        assert_eq!(told, ["readers has lost its coordinator, broker1", "readers: 2 commits failed (RequestTimedOut)"]);
+        assert_eq!(
+            told,
+            ["readers has lost its coordinator, broker1", "readers: 2 commits failed (REQUEST_TIMED_OUT)"]
+        );
     }
 
     #[test]
@@ -276,7 +270,7 @@ mod tests {
         let failed =
             |error| (3, READER, Observation::CommitFailed { group: Group("readers".into()), generation: 1, error });
         let told = story([subscribe()].into_iter().chain(errors.map(failed)));
-        assert_eq!(told, ["readers: 3 commits failed (2 RequestTimedOut, 1 UnknownMemberId)"]);
+        assert_eq!(told, ["readers: 3 commits failed (2 REQUEST_TIMED_OUT, 1 UNKNOWN_MEMBER_ID)"]);
     }
 
     #[test]

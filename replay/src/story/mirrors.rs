@@ -3,8 +3,11 @@
 use models::observation::Observation;
 use models::time::{Instant, Span};
 
+use super::about;
+use super::errors::error_name;
+use super::event::Event;
+use super::names::Names;
 use super::timeline::Line;
-use super::{about, many};
 use crate::verdict::mirrors::MirrorVerdict;
 
 /// A mirror fetches, flushes and commits every few seconds; what is later than this has a reason.
@@ -12,16 +15,16 @@ pub const LATE: Span = Span::from_secs(10);
 
 /// When a mirror fell behind, from the first record on that waited, and when it had caught up.
 pub fn lags(MirrorVerdict { name, figures, .. }: &MirrorVerdict) -> Vec<Line> {
-    let line = |at, text| Line { at, until: at, topic: "mirror", text };
+    let line = |at, event| Line::new(at, event, &Names::default());
     let mut lines = Vec::new();
     for episode in figures.lag.split(|(_, lag)| lag.age < LATE).filter(|episode| !episode.is_empty()) {
         let ((first, lag), last) = (episode[0], episode[episode.len() - 1].0);
         let since = Instant::ZERO + (first - Instant::ZERO).saturating_sub(lag.age);
         let records = episode.iter().map(|(_, lag)| lag.records).max().unwrap_or(0);
         let age = episode.iter().map(|(_, lag)| lag.age).max().unwrap_or(Span::ZERO);
-        lines.push(line(since, format!("{name} falls behind, by up to {} or {}", many(records, "record"), about(age))));
+        lines.push(line(since, Event::MirrorLagging { mirror: name.clone(), records, age }));
         if let Some((now, _)) = figures.lag.iter().find(|(at, _)| *at > last) {
-            lines.push(line(*now, format!("{name} has caught up, after {}", about(*now - since))));
+            lines.push(line(*now, Event::MirrorCaughtUp { mirror: name.clone(), after: *now - since }));
         }
     }
     lines
@@ -60,7 +63,10 @@ pub fn line(worker: &str, what: &Observation) -> Option<String> {
         }
         Observation::MirrorTasks { .. } => format!("{worker} copies nothing: it has no tasks"),
         Observation::MirrorTaskFailed { task, error } => {
-            format!("task {task} of {worker} FAILED: {error:?}; nobody starts it again before the worker starts")
+            format!(
+                "task {task} of {worker} failed with {}; it stays down until the worker restarts",
+                error_name(*error)
+            )
         }
         _ => return None,
     })

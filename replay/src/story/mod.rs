@@ -1,6 +1,8 @@
-//! What happened, as people tell it: the timeline, its figures, who fills which role and whom a fault hits.
+//! The timeline and counters of a run, the holders of roles, and the scope of faults.
 
 pub mod apart;
+pub mod errors;
+pub mod event;
 pub mod figures;
 pub mod groups;
 pub mod mirrors;
@@ -12,8 +14,9 @@ pub mod scope;
 pub mod sessions;
 pub mod timeline;
 
-mod errors;
+pub(crate) mod faults;
 mod outages;
+mod wording;
 
 use models::time::Span;
 

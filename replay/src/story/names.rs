@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use models::id::ProcessId;
+use scenarios::deployment::Deployment;
 
 /// Names by process id; cheap to share.
 #[derive(Clone, Debug, Default)]
@@ -17,5 +18,15 @@ impl Names {
     /// A process's name, or its number if it has none.
     pub fn process(&self, id: ProcessId) -> String {
         self.0.get(usize::from(id.0)).cloned().unwrap_or_else(|| id.to_string())
+    }
+
+    /// The names of several processes, separated by commas.
+    pub fn list(&self, ids: &[ProcessId]) -> String {
+        ids.iter().map(|id| self.process(*id)).collect::<Vec<_>>().join(", ")
+    }
+
+    /// The names of a deployment's processes.
+    pub fn of(deployment: &Deployment) -> Self {
+        Self::new(deployment.processes.iter().map(|process| process.name.clone()))
     }
 }

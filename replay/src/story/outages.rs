@@ -1,147 +1,157 @@
-//! When partitions leave writes without an answer, and when all of them answer again.
+//! Timeline events for the impact on clients.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use models::id::TopicPartition;
-use models::observation::{Observation, Observed};
+use models::id::{ClusterId, ProcessId, TopicPartition};
 use models::time::{Instant, Span};
+use scenarios::deployment::Deployment;
 
-use super::timeline::{Line, OUTAGE};
-use crate::verdict::sends::Waiting;
+use super::about;
+use super::event::Event;
+use super::timeline::{Entry, OUTAGE};
+use crate::impact::{Impact, Symptom, WriteStall};
 
-/// A healthy cluster answers sooner than this.
-const ANSWERED: Span = Span::from_secs(1);
+/// Resets that are closer than this are one event: a consumer resets its partitions broker by broker.
+const RESETS: Span = Span::from_secs(3);
 
-/// Collects the outages of a run.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Outages {
-    /// Of each partition that is written to.
-    waiting: BTreeMap<TopicPartition, Waiting>,
-    silences: Vec<Silence>,
-    /// When faults began.
-    struck: Vec<Instant>,
-    /// When producers stopped waiting.
-    stopped: Option<Instant>,
-}
-
-/// A partition has acknowledged nothing for [`OUTAGE`] or longer.
-#[derive(Clone, Copy, Debug)]
-struct Silence {
-    partition: TopicPartition,
-    from: Instant,
-    /// `None` if it lasted to the end.
-    until: Option<Instant>,
-}
-
-/// Silences that overlap.
-#[derive(Clone, Debug)]
-struct Outage {
-    /// Each with the beginning of its first silence.
-    partitions: BTreeMap<TopicPartition, Instant>,
-    from: Instant,
-    until: Option<Instant>,
-}
-
-impl Outages {
-    /// Takes an observation.
-    pub(super) fn observe(&mut self, seen: &Observed) {
-        match seen.what {
-            _ if self.stopped.is_some() => {}
-            Observation::FaultBegin { .. } => self.struck.push(seen.at),
-            Observation::LastRead => self.stopped = Some(seen.at),
-            Observation::Send { partition, .. } => self.waiting.entry(partition).or_default().sent(seen.at),
-            Observation::SendOk { partition, .. } => {
-                let waiting = self.waiting.entry(partition).or_default();
-                if let Some(from) = waiting.since().filter(|from| seen.at.since(*from) >= OUTAGE) {
-                    self.silences.push(Silence { partition, from, until: Some(seen.at) });
-                }
-                waiting.ends(seen.at);
-            }
-            _ => {}
-        }
-    }
-
-    /// Two lines for each outage of a run that ends `now`.
-    pub(super) fn finish(self, now: Instant) -> Vec<Line> {
-        let end = self.stopped.unwrap_or(now);
-        let lasting = self.waiting.iter().filter_map(|(partition, waiting)| {
-            let from = waiting.since().filter(|from| end.since(*from) >= OUTAGE)?;
-            Some(Silence { partition: *partition, from, until: None })
-        });
-        let line = |at, text| Line { at, until: at, topic: "clients", text };
-        let tell = |outage: Outage| {
-            // What was under way when a fault began is left without an answer by it.
-            let caused = |struck: &&Instant| **struck > outage.from && struck.since(outage.from) < ANSWERED;
-            let began = *self.struck.iter().find(caused).unwrap_or(&outage.from);
-            let later = outage.partitions.values().filter(|from| from.since(outage.from) >= OUTAGE).count();
-            let (count, of) = (outage.partitions.len() - later, self.waiting.len());
-            let more = if later == 0 { String::new() } else { format!(", later to {later} more") };
-            let first = format!("from here on writes to {count} of {of} partitions are left without an answer{more}");
-            let last = match outage.until {
-                Some(back) => line(back, format!("every partition takes writes again, after {}", back - began)),
-                None => line(end, format!("writes have not come back everywhere, after {}", end - began)),
-            };
-            [line(began, first), last]
+/// Events for each outage, which is a run of overlapping stalls. `stalls` are sorted by start; `of` partitions are written to.
+pub(super) fn entries(mut stalls: Vec<WriteStall>, of: usize) -> Vec<Entry> {
+    stalls.retain(|stall| stall.duration() >= OUTAGE);
+    let mut entries = Vec::new();
+    let mut rest = &stalls[..];
+    while let Some(first) = rest.first() {
+        let mut until = first.until;
+        let overlaps = |stall: &&WriteStall| {
+            let overlaps = stall.from <= until;
+            until = if overlaps { until.max(stall.until) } else { until };
+            overlaps
         };
-        merged(self.silences.iter().copied().chain(lasting).collect()).into_iter().flat_map(tell).collect()
+        let outage;
+        (outage, rest) = rest.split_at(rest.iter().take_while(overlaps).count());
+        entries.extend(stalled(outage, of));
+        let resumed = outage.iter().filter(|stall| stall.until == until).all(|stall| stall.resumed);
+        entries.push((until, until, Event::StallsEnded { resumed }));
     }
+    entries
 }
 
-/// The outages that `silences` make up, in the order of time.
-fn merged(mut silences: Vec<Silence>) -> Vec<Outage> {
-    silences.sort_by_key(|silence| silence.from);
-    let mut outages: Vec<Outage> = Vec::new();
-    for Silence { partition, from, until } in silences {
-        match outages.last_mut().filter(|open| open.until.is_none_or(|back| from <= back)) {
-            Some(open) => {
-                open.partitions.entry(partition).or_insert(from);
-                open.until = open.until.zip(until).map(|(one, other)| one.max(other));
-            }
-            None => outages.push(Outage { partitions: BTreeMap::from([(partition, from)]), from, until }),
+/// One event for each set of producers that suffered alike.
+fn stalled(outage: &[WriteStall], of: usize) -> Vec<Entry> {
+    let mut producers: BTreeMap<ProcessId, (Instant, BTreeSet<TopicPartition>, Span)> = BTreeMap::new();
+    for stall in outage {
+        let (_, partitions, longest) =
+            producers.entry(stall.producer).or_insert((stall.from, BTreeSet::new(), Span::ZERO));
+        partitions.insert(stall.partition);
+        *longest = (*longest).max(stall.duration());
+    }
+    let mut alike: BTreeMap<(usize, String), (Instant, Vec<ProcessId>, Span)> = BTreeMap::new();
+    for (producer, (from, partitions, longest)) in producers {
+        let (at, all, most) = alike.entry((partitions.len(), about(longest))).or_insert((from, Vec::new(), longest));
+        (*at, *most) = ((*at).min(from), (*most).max(longest));
+        all.push(producer);
+    }
+    let entry = |((partitions, _), (at, producers, longest))| {
+        (at, at, Event::WritesStalled { producers, partitions, of, longest })
+    };
+    alike.into_iter().map(entry).collect()
+}
+
+/// Events that only the finished [`Impact`] knows, each with its cluster.
+pub(super) fn of_impact(impact: &Impact, deployment: &Deployment) -> Vec<(ClusterId, Instant, Event)> {
+    let mut events = Vec::new();
+    for period in &impact.no_producer {
+        events.push((period.cluster, period.from, Event::NoProducer { duration: period.until - period.from }));
+    }
+    for stall in &impact.metadata_stalls {
+        let event =
+            Event::MetadataStalled { duration: stall.until - stall.from, failed_elections: stall.failed_elections };
+        events.push((stall.cluster, stall.from, event));
+    }
+    let mut skips: Vec<_> = impact.skips.iter().collect();
+    skips.sort_by_key(|skip| (skip.cluster, &skip.reader, skip.cause, skip.at));
+    let is_same = |a: &&crate::impact::Skip, b: &&crate::impact::Skip| {
+        (a.cluster, &a.reader, a.cause) == (b.cluster, &b.reader, b.cause) && b.at - a.at <= RESETS
+    };
+    for skips in skips.chunk_by(is_same) {
+        let (first, records) = (skips[0], skips.iter().map(|skip| skip.records).sum());
+        let partitions = skips.iter().map(|skip| skip.partition).collect::<BTreeSet<_>>().len();
+        let event =
+            Event::RecordsSkipped { reader: first.reader.name(deployment), records, partitions, cause: first.cause };
+        events.push((first.cluster, first.at, event));
+    }
+    let mut shown = BTreeSet::new();
+    // Duplicates are counted in the final logs, so their cause has no moment.
+    let has_moment = |explains| explains != Symptom::Duplicates;
+    for cause in impact
+        .causes
+        .iter()
+        .filter(|it| has_moment(it.explains) && (it.duration == Span::ZERO || it.duration >= OUTAGE))
+    {
+        if shown.insert((cause.cluster, cause.id)) {
+            events.push((cause.cluster, cause.at, Event::Cause { id: cause.id, text: cause.text.as_str().into() }));
         }
     }
-    outages
+    events
 }
 
 #[cfg(test)]
 mod tests {
     use models::id::Topic;
 
+    use super::super::names::Names;
+    use super::super::timeline::lines;
     use super::*;
 
-    /// The lines of a run of a minute with three partitions, in which one is silent from, and until, these ms.
-    fn told(silences: &[(u16, u64, Option<u64>)]) -> Vec<(u64, String)> {
+    /// The lines of a run of a minute with three partitions. Each stall has a producer, a partition, a start and perhaps an end, in ms.
+    fn text(stalls: &[(u16, u16, u64, Option<u64>)]) -> Vec<(u64, String)> {
         let at = |ms| Instant::ZERO + Span::from_ms(ms);
-        let id = |partition| TopicPartition { topic: Topic(0), partition };
-        let mut outages =
-            Outages { waiting: (0..3).map(|n| (id(n), Waiting::default())).collect(), ..Outages::default() };
-        for (partition, from, until) in silences.iter().map(|(n, from, until)| (id(*n), at(*from), until.map(at))) {
-            match until {
-                Some(_) => outages.silences.push(Silence { partition, from, until }),
-                None => outages.waiting.entry(partition).or_default().sent(from),
-            }
-        }
-        outages.finish(at(60_000)).into_iter().map(|line| (line.at.since(Instant::ZERO).as_ms(), line.text)).collect()
+        let stall = |&(producer, partition, from, until): &(u16, u16, u64, Option<u64>)| WriteStall {
+            producer: ProcessId(producer),
+            partition: TopicPartition { topic: Topic(0), partition },
+            from: at(from),
+            until: at(until.unwrap_or(60_000)),
+            resumed: until.is_some(),
+            causes: Vec::new(),
+        };
+        let names = Names::new(["near", "far"].map(str::to_owned));
+        lines(entries(stalls.iter().map(stall).collect(), 3), &names).map(|line| (line.at.as_ms(), line.text)).collect()
     }
 
-    fn begins(ms: u64, more: &str) -> (u64, String) {
-        (ms, format!("from here on writes to 1 of 3 partitions are left without an answer{more}"))
+    fn line(ms: u64, text: &str) -> (u64, String) {
+        (ms, text.to_owned())
     }
+
+    const RESUMED: &str = "all running producers can write to all partitions again";
 
     #[test]
-    fn writes_are_not_back_while_another_partition_has_just_fallen_silent() {
-        let back = (40_250, "every partition takes writes again, after 30.250 s".to_owned());
+    fn writes_have_not_resumed_while_another_partition_has_just_stalled() {
+        let lines = text(&[(0, 0, 10_000, Some(29_000)), (0, 1, 28_500, Some(40_250))]);
         assert_eq!(
-            told(&[(0, 10_000, Some(29_000)), (1, 28_500, Some(40_250))]),
-            [begins(10_000, ", later to 1 more"), back]
+            lines,
+            [line(10_000, "near cannot write to 2 of 3 partitions, for up to 19 s"), line(40_250, RESUMED)]
         );
     }
 
     #[test]
-    fn outages_with_a_time_between_them_are_told_apart() {
-        let back = (20_000, "every partition takes writes again, after 10.000 s".to_owned());
-        let never = (60_000, "writes have not come back everywhere, after 39.000 s".to_owned());
-        let lines = told(&[(0, 10_000, Some(20_000)), (1, 21_000, None), (0, 30_000, Some(35_000)), (2, 59_000, None)]);
-        assert_eq!(lines, [begins(10_000, ""), back, begins(21_000, ", later to 1 more"), never]);
+    fn outages_with_a_gap_between_them_are_separate() {
+        let lines = text(&[
+            (0, 0, 10_000, Some(20_000)),
+            (0, 1, 21_000, None),
+            (0, 0, 30_000, Some(35_000)),
+            (0, 2, 59_000, None),
+        ]);
+        let expected = [
+            line(10_000, "near cannot write to 1 of 3 partitions, for up to 10 s"),
+            line(20_000, RESUMED),
+            line(21_000, "near cannot write to 2 of 3 partitions, for up to 39 s"),
+            line(60_000, "writes had not resumed when the producers stopped"),
+        ];
+        assert_eq!(lines, expected);
+    }
+
+    #[test]
+    fn producers_that_suffer_alike_share_a_line() {
+        let lines = text(&[(0, 0, 10_000, Some(50_000)), (1, 1, 10_100, Some(50_000))]);
+        assert_eq!(lines[0], line(10_000, "near, far cannot write to 1 of 3 partitions, for up to 40 s"));
     }
 }

@@ -5,6 +5,8 @@ use models::observation::Observation;
 use models::time::{Instant, Span};
 use serde::Serialize;
 
+use super::faults::ActiveFaults;
+
 /// Latencies are kept with two digits up to this, in microseconds (one hour).
 const CEILING_US: u64 = 3_600_000_000;
 
@@ -23,7 +25,7 @@ pub enum Phase {
 /// Counts for each phase.
 #[derive(Clone, Debug)]
 pub struct Phases {
-    faults: u32,
+    faults: ActiveFaults<()>,
     /// Since when each phase goes on, by time.
     since: Vec<(Instant, Phase)>,
     each: [Tally; 3],
@@ -55,7 +57,11 @@ impl Default for Phases {
     fn default() -> Self {
         let latency = Histogram::new_with_bounds(1, CEILING_US, 2).expect("the bounds are constants that it accepts");
         let tally = Tally { sent: 0, prompt: 0, latency };
-        Self { faults: 0, since: vec![(Instant::ZERO, Phase::Before)], each: [tally.clone(), tally.clone(), tally] }
+        Self {
+            faults: ActiveFaults::default(),
+            since: vec![(Instant::ZERO, Phase::Before)],
+            each: [tally.clone(), tally.clone(), tally],
+        }
     }
 }
 
@@ -63,11 +69,11 @@ impl Phases {
     /// Takes an observation: a fault that begins or ends.
     pub fn observe(&mut self, at: Instant, what: &Observation) {
         match what {
-            Observation::FaultBegin { .. } => self.faults += 1,
-            Observation::FaultEnd { .. } => self.faults = self.faults.saturating_sub(1),
+            Observation::FaultBegin { fault, .. } => self.faults.begin(*fault, ()),
+            Observation::FaultEnd { fault } => _ = self.faults.end(*fault),
             _ => return,
         }
-        let phase = if self.faults > 0 { Phase::During } else { Phase::After };
+        let phase = if self.faults.values().next().is_some() { Phase::During } else { Phase::After };
         if self.since.last().is_none_or(|(_, last)| *last != phase) {
             self.since.push((at, phase));
         }

@@ -1,5 +1,7 @@
 //! What happens again and again, told once: a link that flaps makes the same ten lines twenty times.
 
+use super::event::Event;
+use super::names::Names;
 use super::timeline::Line;
 
 /// Longer cycles than this are no repetition to whoever reads.
@@ -20,9 +22,8 @@ pub fn told_once(lines: &[Line]) -> Vec<Line> {
         out.extend_from_slice(&lines[at..at + length]);
         let repeated = &lines[at + length..at + length * (times + 1)];
         if let [first, .., last] = repeated {
-            let what = if length == 1 { "the same".to_owned() } else { format!("these {length} lines") };
-            let text = format!("{what} {times} more time{}", if times == 1 { "" } else { "s" });
-            out.push(Line { at: first.at, until: last.until, topic: "again", text });
+            let event = Event::Repeated { lines: length, times };
+            out.push(Line { until: last.until, ..Line::new(first.at, event, &Names::default()) });
         }
         at += length * (times + 1);
     }
@@ -64,7 +65,7 @@ mod tests {
     fn lines(texts: &[&str]) -> Vec<Line> {
         let line = |(second, text): (u64, &&str)| {
             let at = Instant::ZERO + Span::from_secs(second);
-            Line { at, until: at, topic: "session", text: (*text).to_owned() }
+            Line::new(at, Event::Cause { id: crate::impact::CauseId::Stuck, text: (*text).into() }, &Names::default())
         };
         (0..).zip(texts).map(line).collect()
     }

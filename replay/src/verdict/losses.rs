@@ -4,21 +4,47 @@
 //! of it goes on acknowledging.
 //!
 //! The laws ask whether a promise was broken; an operator who permits no loss asks what is missing. A record counts as kept
-//! if the last leader of its partition holds it, or would if retention had not deleted it there.
+//! if the last leader of its partition holds it, or would if retention had not deleted it there. If that leader has failed
+//! permanently, the longest surviving replica takes its place.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use models::id::{ProcessId, TopicPartition, ValueId};
+use models::kafka::config::Acks;
 use models::observation::{Observation, Observed, TruncateReason};
 use models::shared_log::SharedLog;
+use models::time::Instant;
 use serde::Serialize;
+
+use crate::story::faults::ActiveFaults;
 
 /// What is in the logs, and what was acknowledged.
 #[derive(Clone, Debug, Default)]
 pub struct Losses {
     logs: BTreeMap<(TopicPartition, ProcessId), SharedLog<ValueId>>,
     partitions: BTreeMap<TopicPartition, Partition>,
+    /// Start of each active fault.
+    faults: ActiveFaults<Instant>,
+    /// Moment at which each process that is down went down.
+    down: BTreeMap<ProcessId, Instant>,
+    /// Processes that a fault still held down at the final read.
+    gone: BTreeSet<ProcessId>,
+}
+
+/// A record as its producer saw it acknowledged.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct Acknowledged {
+    /// The record.
+    pub value: ValueId,
+    /// Its offset; `None` with `acks=0`.
+    pub offset: Option<u64>,
+    /// The producer.
+    pub producer: ProcessId,
+    /// The producer's `acks`.
+    pub acks: Acks,
+    /// Moment of the acknowledgement.
+    pub at: Instant,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -27,8 +53,9 @@ struct Partition {
     leader: Option<(i32, ProcessId)>,
     /// Everybody who holds itself for the leader.
     acting: Vec<ProcessId>,
-    /// Records with their offsets, where the answer told them.
-    acknowledged: SharedLog<(ValueId, Option<u64>)>,
+    acknowledged: SharedLog<Acknowledged>,
+    /// The record that consumers last read at each offset. Kept only where logs are not observed.
+    read: BTreeMap<u64, ValueId>,
     /// Acknowledged records that were told to be missing.
     told: u64,
 }
@@ -94,10 +121,26 @@ impl Losses {
             }
             Observation::Down { .. } => {
                 self.partitions.values_mut().for_each(|known| known.acting.retain(|leader| *leader != seen.process));
+                self.down.insert(seen.process, seen.at);
             }
-            // Of real hosts nobody may tell what stands in the logs: nothing is known to be missing then.
-            Observation::SendOk { partition, value, offset, .. } if self.has_log(*partition) => {
-                self.partitions.entry(*partition).or_default().acknowledged.push((*value, *offset));
+            Observation::Poll { partition, base_offset, values, .. } if !self.has_log(*partition) => {
+                self.partitions
+                    .entry(*partition)
+                    .or_default()
+                    .read
+                    .extend((*base_offset..).zip(values.iter().copied()));
+            }
+            Observation::Up => _ = self.down.remove(&seen.process),
+            Observation::FaultBegin { fault, .. } => self.faults.begin(*fault, seen.at),
+            Observation::FaultEnd { fault } => _ = self.faults.end(*fault),
+            Observation::LastRead => {
+                let held_down = self.down.iter().filter(|(_, at)| self.faults.values().any(|began| began <= at));
+                self.gone = held_down.map(|(process, _)| *process).collect();
+            }
+            Observation::SendOk { partition, value, offset, acks, .. } => {
+                let record =
+                    Acknowledged { value: *value, offset: *offset, producer: seen.process, acks: *acks, at: seen.at };
+                self.partitions.entry(*partition).or_default().acknowledged.push(record);
                 return self.on_acknowledged(*partition, *value, (*offset)?);
             }
             _ => {}
@@ -105,11 +148,18 @@ impl Losses {
         None
     }
 
+    fn replicas(&self, partition: TopicPartition) -> impl Iterator<Item = (ProcessId, &SharedLog<ValueId>)> {
+        let logs = self.logs.range((partition, ProcessId(0))..=(partition, ProcessId(u16::MAX)));
+        logs.map(|((_, process), log)| (*process, log))
+    }
+
+    /// Whether the partition's logs are observed. Those of real hosts are not.
     fn has_log(&self, partition: TopicPartition) -> bool {
-        self.logs.range((partition, ProcessId(0))..=(partition, ProcessId(u16::MAX))).next().is_some()
+        self.replicas(partition).next().is_some()
     }
 
     fn on_leader(&mut self, partition: TopicPartition, epoch: i32, process: ProcessId) -> Option<Loss> {
+        let has_log = self.has_log(partition);
         let known = self.partitions.entry(partition).or_default();
         if !known.acting.contains(&process) {
             known.acting.push(process);
@@ -120,8 +170,8 @@ impl Losses {
         known.leader = Some((epoch, process));
         let log = self.logs.get(&(partition, process));
         let holds = |offset: u64, value| log.and_then(|log| log.get(offset as usize)) == Some(value);
-        let missing = known.acknowledged.iter().filter(|(value, offset)| offset.is_some_and(|at| !holds(at, *value)));
-        let missing = missing.count() as u64;
+        let missing = known.acknowledged.iter().filter(|it| it.offset.is_some_and(|at| !holds(at, it.value)));
+        let missing = if has_log { missing.count() as u64 } else { 0 };
         let records = missing.saturating_sub(known.told);
         known.told = missing;
         (records > 0).then_some(Loss { partition, records, how: How::NewLeader(process) })
@@ -129,11 +179,11 @@ impl Losses {
 
     fn on_acknowledged(&mut self, partition: TopicPartition, value: ValueId, offset: u64) -> Option<Loss> {
         let holds = |log: &SharedLog<ValueId>| log.get(offset as usize) == Some(value);
-        let known = self.partitions.get_mut(&partition)?;
-        let (_, leader) = known.leader?;
-        if self.logs.get(&(partition, leader)).is_some_and(holds) {
+        let (_, leader) = self.partitions.get(&partition)?.leader?;
+        if self.logs.get(&(partition, leader)).is_some_and(holds) || !self.has_log(partition) {
             return None;
         }
+        let known = self.partitions.get_mut(&partition)?;
         known.told += 1;
         let by = known.acting.iter().find(|old| self.logs.get(&(partition, **old)).is_some_and(holds));
         Some(Loss { partition, records: 1, how: by.map_or(How::Late, |old| How::OldLeader(*old)) })
@@ -146,13 +196,10 @@ impl Losses {
 
     /// The same by partition.
     pub fn total(&self) -> Lost {
-        let missing = |(partition, known): (&TopicPartition, &Partition)| {
-            let log = known.leader.and_then(|(_, process)| self.logs.get(&(*partition, process)));
-            let kept: BTreeSet<ValueId> = log.into_iter().flat_map(SharedLog::iter).collect();
-            let missing = known.acknowledged.iter().filter(|(value, _)| !kept.contains(value)).count() as u64;
-            (missing > 0).then_some((missing, *partition))
-        };
-        let lost: Vec<(u64, TopicPartition)> = self.partitions.iter().filter_map(missing).collect();
+        let mut lost: BTreeMap<TopicPartition, u64> = BTreeMap::new();
+        self.missing().for_each(|(partition, _)| *lost.entry(partition).or_default() += 1);
+        let lost: Vec<(u64, TopicPartition)> =
+            lost.into_iter().map(|(partition, records)| (records, partition)).collect();
         Lost {
             records: lost.iter().map(|(records, _)| records).sum(),
             partitions: lost.len() as u64,
@@ -161,6 +208,59 @@ impl Losses {
                 .max_by_key(|(records, partition)| (*records, Reverse(*partition)))
                 .map(|(_, worst)| *worst),
         }
+    }
+
+    /// The lost records, by partition and time of acknowledgement.
+    pub fn missing(&self) -> impl Iterator<Item = (TopicPartition, Acknowledged)> {
+        self.partitions.iter().flat_map(|(partition, known)| {
+            let (kept, has_log) = (self.sorted_values(*partition), self.has_log(*partition));
+            // Without logs, only a record that another one has displaced is known to be missing.
+            let is_known = move |record: &Acknowledged| has_log || record.offset.is_some();
+            let missing =
+                known.acknowledged.iter().filter(move |it| is_known(it) && kept.binary_search(&it.value).is_err());
+            missing.map(|record| (*partition, record))
+        })
+    }
+
+    /// Extra copies of records in the final logs of the partitions that producers wrote to.
+    pub fn duplicates(&self) -> u64 {
+        let written = self.partitions.iter().filter(|(_, known)| !known.acknowledged.is_empty());
+        let extra = |(partition, _): (&TopicPartition, _)| {
+            self.sorted_values(*partition).windows(2).filter(|pair| pair[0] == pair[1]).count() as u64
+        };
+        written.map(extra).sum()
+    }
+
+    /// Offsets and records of a partition's final log. If logs are not observed, it is rebuilt from reads and acknowledgements.
+    pub fn final_log(&self, partition: TopicPartition) -> Vec<(u64, ValueId)> {
+        if self.has_log(partition) {
+            return (0..).zip(self.surviving_log(partition).into_iter().flat_map(SharedLog::iter)).collect();
+        }
+        let Some(known) = self.partitions.get(&partition) else { return Vec::new() };
+        let mut by_offset: BTreeMap<_, _> =
+            known.acknowledged.iter().filter_map(|it| Some((it.offset?, it.value))).collect();
+        by_offset.extend(&known.read);
+        by_offset.into_iter().collect()
+    }
+
+    /// Whether the last leader of a partition has failed permanently.
+    pub fn is_leader_gone(&self, partition: TopicPartition) -> bool {
+        self.partitions.get(&partition).and_then(|known| known.leader).is_some_and(|(_, it)| self.gone.contains(&it))
+    }
+
+    fn surviving_log(&self, partition: TopicPartition) -> Option<&SharedLog<ValueId>> {
+        if self.is_leader_gone(partition) {
+            let survivors = self.replicas(partition).filter(|(process, _)| !self.gone.contains(process));
+            return survivors.map(|(_, log)| log).max_by_key(|log| log.len());
+        }
+        let (_, leader) = self.partitions.get(&partition)?.leader?;
+        self.logs.get(&(partition, leader))
+    }
+
+    fn sorted_values(&self, partition: TopicPartition) -> Vec<ValueId> {
+        let mut values: Vec<ValueId> = self.final_log(partition).into_iter().map(|(_, value)| value).collect();
+        values.sort_unstable();
+        values
     }
 
     fn log(&mut self, partition: TopicPartition, process: ProcessId) -> &mut SharedLog<ValueId> {
@@ -172,9 +272,8 @@ impl Losses {
 mod tests {
     use std::sync::Arc;
 
-    use models::kafka::config::Acks;
     use models::observation::ReplicaRole;
-    use models::time::{Instant, Span};
+    use models::time::Span;
 
     use super::*;
 

@@ -17,6 +17,7 @@ use super::explain::ExplainArgs;
 use super::export::ExportArgs;
 use super::fidelity::FidelityArgs;
 use super::fuzz::args::FuzzArgs;
+use super::gate::GateArgs;
 use super::import::ImportArgs;
 use super::laws::LawsArgs;
 use super::odds::OddsArgs;
@@ -156,6 +157,9 @@ pub struct RunFlags {
     /// Changes to the scenario.
     #[command(flatten)]
     pub changes: Changes,
+    /// Limits on the impact.
+    #[command(flatten)]
+    pub gate: GateArgs,
 }
 
 impl RunFlags {

@@ -5,15 +5,15 @@ use std::fmt::Write as _;
 use std::io::Write;
 
 use clap::Args;
-use models::observation::Observed;
 use models::time::Instant;
-use replay::story::apart::Story;
 use replay::story::timeline::Line;
 
 use super::args::Format;
 use super::plan::{self, Plan};
 use super::{Exit, Failure, output, tell};
+use crate::report::outcome::{Report, Reporter};
 use crate::report::text::{self, moment};
+use crate::report::verdict;
 use crate::travel::doctor::{self, Diagnosis};
 
 /// More lines of one kind than this are counted.
@@ -85,17 +85,12 @@ fn run_of(typed: &str) -> Result<Plan, Failure> {
 }
 
 fn told(plan: &Plan) -> (Vec<Line>, String) {
-    let run = plan.begin();
-    let mut reporter = tell::Reporter::new(run.deployment(), Instant::ZERO + plan.scenario.phases.warm_up);
-    let mut story = Story::new(run.deployment());
-    let (finished, _) = tell::finish(run, &mut |seen: &Observed| {
-        story.observe(seen);
-        crate::kernel::Observer::observe(&mut reporter, seen);
-    });
-    let mut lines = story.finish(finished.outcome.ended, &finished.mirrors);
-    // No two start-ups are alike to the millisecond, and nobody asks about them.
-    lines.retain(|line| line.at >= finished.start);
-    (lines, reporter.finish(&finished).verdict(&finished))
+    let mut reporter = Reporter::new(&plan.scenario);
+    let (finished, _) = tell::finish(plan.begin(), &mut reporter);
+    let Report { answer, mut timeline } = reporter.finish(&finished);
+    // No two warm-ups are alike to the millisecond, and they are not the question.
+    timeline.retain(|line| line.at >= finished.start);
+    (timeline, verdict::text(&answer, &finished.judgement, false))
 }
 
 /// In what the runs differ before their first event.

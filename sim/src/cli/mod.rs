@@ -18,6 +18,7 @@ pub mod explain;
 pub mod export;
 pub mod fidelity;
 mod fuzz;
+pub mod gate;
 pub mod hunt;
 pub mod import;
 mod input;

@@ -5,18 +5,13 @@ use std::borrow::Cow;
 use console::Style;
 
 /// What begins a section.
-const HEADINGS: [&str; 6] = ["What happened", "Figures", "Laws", "Broken, and not promised", "Mirror ", "What next"];
+const HEADINGS: [&str; 6] = ["Timeline", "Metrics", "Invariants", "Violations that", "Mirror ", "What next"];
 
 /// The line with its colours.
 pub(super) fn painted(line: &str) -> Cow<'_, str> {
-    let (bad, good) = (style().red().bold(), style().green().bold());
-    if let Some(rest) = line.strip_prefix("BROKEN ") {
-        let law = rest.find(' ').unwrap_or(rest.len());
-        return first(line, "BROKEN ".len() + law, &bad);
-    }
-    for (start, style) in [("NOT MET", &bad), ("  LOST:", &bad), ("verdict: every law held", &good)] {
-        if line.starts_with(start) {
-            return first(line, start.len(), style);
+    for (status, style) in [("FAIL", style().red()), ("DEGRADED", style().yellow()), ("PASS", style().green())] {
+        if line.strip_prefix(status).is_some_and(|rest| rest.starts_with("  ")) {
+            return first(line, status.len(), &style.bold());
         }
     }
     if HEADINGS.iter().any(|heading| line.starts_with(heading)) {
@@ -54,9 +49,9 @@ fn story(line: &str) -> Option<(usize, usize)> {
 
 fn of_topic(topic: &str) -> Style {
     match topic {
-        "LOSS" => style().red().bold(),
+        "LOSS" | "SKIP" => style().red().bold(),
         "fault" => style().magenta().bold(),
-        "process" => style().yellow(),
+        "process" | "cause" => style().yellow(),
         "controller" | "zookeeper" | "leaders" => style().cyan(),
         _ => style().dim(),
     }
@@ -75,15 +70,15 @@ mod tests {
     #[test]
     fn colours_change_no_letter() {
         for (line, coloured) in [
-            ("BROKEN R-ACK-RULE at +7.006 s: too few\n", true),
-            ("BROKEN\n", false),
-            ("verdict: every law held\n", true),
+            ("FAIL  R-ACK-RULE violated at +7.006 s: too few\n", true),
+            ("FAILED\n", false),
+            ("PASS  no write stalled\n", true),
             ("     +28.005  controller broker2 is elected, epoch 2\n", true),
             ("     +28.005\n", false),
             ("  +1 more\n", false),
             ("scenario   Größe, seed 1\n", true),
             ("a sentence of an operator\n", false),
-            ("  LOST: 2 records\n", true),
+            ("DEGRADED  2 acknowledged records lost\n", true),
             ("", false),
         ] {
             let painted = painted(line);

@@ -4,6 +4,7 @@ use clap::parser::ValueSource;
 use clap::{Args, Command, CommandFactory};
 
 use super::args::{Cli, RunFlags};
+use super::gate::GateArgs;
 use super::input::STANDARD_INPUT;
 use super::tell::OutputFlags;
 use crate::report::command::command;
@@ -52,7 +53,22 @@ impl Again {
 
     /// `sim report` of the same run.
     pub(super) fn page(&self) -> Self {
-        Self([&["report".to_owned()], &self.0[1..]].concat())
+        self.as_command("report")
+    }
+
+    /// The same run given to another command, without the gates, which only `sim run` takes.
+    fn as_command(&self, name: &str) -> Self {
+        let gates = GateArgs::augment_args(Command::new(""));
+        let is_gate = |word: &str| gates.get_arguments().any(|option| word.strip_prefix("--") == option.get_long());
+        let mut words = vec![name.to_owned()];
+        let mut rest = self.0[1..].iter();
+        while let Some(word) = rest.next() {
+            match is_gate(word) {
+                true => _ = rest.next(),
+                false => words.push(word.clone()),
+            }
+        }
+        Self(words)
     }
 
     /// The command with the flags that give the seeds.

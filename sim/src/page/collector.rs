@@ -4,8 +4,7 @@ use models::id::ClusterId;
 use models::laws::Outcome;
 use models::observation::Observed;
 use models::time::{Instant, Span};
-use replay::story::apart::{Apart, Story};
-use replay::story::figures::Figures;
+use replay::story::apart::Apart;
 use replay::story::names::Names;
 use scenarios::deployment::{Deployment, ProcessKind};
 use scenarios::schedule::Schedule;
@@ -19,7 +18,8 @@ use super::mirrors::{self, Mirrors};
 use super::partitions::Partitions;
 use super::series::Series;
 use crate::kernel::Observer;
-use crate::report::{glance, verdict};
+use crate::report::outcome::{Report, Reporter};
+use crate::report::verdict;
 use crate::run::Finished;
 
 /// One cluster's part of the page.
@@ -44,8 +44,7 @@ pub struct Collector {
     faults: Faults,
     links: Vec<SiteLink>,
     mirrors: Mirrors,
-    story: Story,
-    figures: Apart<Figures>,
+    reporter: Reporter,
 }
 
 impl Collector {
@@ -72,8 +71,7 @@ impl Collector {
             faults: Faults::new(deployment, start),
             links: faults::site_links(&scenario.topology),
             mirrors: Mirrors::new(deployment),
-            story: Story::new(deployment),
-            figures: Apart::new(deployment, |_| Figures::new(start)),
+            reporter: Reporter::new(scenario),
         }
     }
 
@@ -100,7 +98,7 @@ impl Collector {
     pub fn finish(mut self, finished: &Finished) -> Page {
         let (start, end) = (self.start, finished.outcome.ended);
         self.end_seconds(end);
-        let (summary, each) = self.figures.of_run(end, &finished.judgement, &finished.clusters);
+        let Report { answer, timeline } = self.reporter.finish(finished);
         let to = seconds(end, start);
         let mut broken: Vec<Breach> = Vec::new();
         for report in &finished.judgement.reports {
@@ -135,7 +133,7 @@ impl Collector {
         };
         Page {
             title: self.title,
-            verdict: verdict::verdict(finished, &glance::of_run(finished, &summary, &each, &self.names)),
+            verdict: verdict::text(&answer, &finished.judgement, false),
             clean: finished.judgement.is_clean(),
             from: seconds(Instant::ZERO, start),
             quiet: seconds(finished.quiet_since, start),
@@ -148,7 +146,7 @@ impl Collector {
             plots,
             causes: Vec::new(),
             messages: Messages::default(),
-            story: self.story.finish(end, &finished.mirrors).into_iter().map(line).collect(),
+            story: timeline.into_iter().map(line).collect(),
             commands: Vec::new(),
         }
     }
@@ -157,8 +155,7 @@ impl Collector {
 impl Observer for Collector {
     fn observe(&mut self, seen: &Observed) {
         self.end_seconds(seen.at);
-        self.story.observe(seen);
-        self.figures.observe(seen);
+        self.reporter.observe(seen);
         self.faults.observe(seen);
         self.mirrors.observe(seen);
         self.processes.observe(seen);

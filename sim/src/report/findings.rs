@@ -1,4 +1,4 @@
-//! What an operator should look into after a run: what faults did beyond what clients have to put up with, the worst first.
+//! Secondary findings of a run, the worst first. Outages and losses are part of the verdict instead.
 
 use std::fmt;
 
@@ -8,18 +8,12 @@ use replay::story::phases::{Phase, PhaseSummary};
 use replay::story::{about, many};
 use replay::verdict::judge::Judgement;
 
-use super::numbers::percent;
-
-/// The part of the records by which fewer are acknowledged in time, in parts per million, from which on somebody should look.
-const FEWER: u64 = 100_000;
 /// How much of the usual latency comes on top, in percent.
 const SLOWER: u64 = 50;
 /// One record in so many has to meet with a fault before it counts.
 const FEW: u64 = 50;
 /// Nobody minds a latency below this.
 const PROMPT: Span = Span::from_ms(50);
-/// Until the first reaction to a fault.
-const LATE: Span = Span::from_secs(30);
 /// Until the cluster is whole again.
 const LONG: Span = Span::from_secs(120);
 /// Changes of a partition's leader on average.
@@ -58,21 +52,10 @@ impl fmt::Display for Finding {
 pub fn findings(summary: &Summary, judgement: &Judgement, in_quorum: bool) -> Vec<Finding> {
     let mut all = Vec::new();
     let mut found = |weight, class, text| all.push(Finding { weight, class, text });
-    if summary.lost.records > 0 {
-        let text = format!(
-            "{} gone; `acks`, `min.insync.replicas` and `unclean.leader.election.enable` decide what is kept",
-            many(summary.lost.records, "acknowledged record")
-        );
-        found(Weight::High, "inconsistency", text);
-    }
     let phase = |phase| summary.phases.iter().find(|one: &&PhaseSummary| one.phase == phase);
     if let Some(before) = phase(Phase::Before) {
         for (then, when) in [(Phase::During, "under faults"), (Phase::After, "after the last fault")] {
             let Some(then) = phase(then).filter(|then| then.sent * FEW >= summary.counts.sent) else { continue };
-            if then.availability_ppm + FEWER < before.availability_ppm {
-                let [then, before] = [then, before].map(|one| percent(one.availability_ppm));
-                found(Weight::High, "availability", format!("{then} acknowledged within 1 s {when}, {before} before"));
-            }
             let [now, usual] = [then, before].map(|one| one.latency_p50_ns);
             // Where some leaders are near and others far, the median jumps between the two though nothing is slower.
             if now > PROMPT.max(before.latency_p99_ns) && now.as_ns() / (100 + SLOWER) > usual.as_ns() / 100 {
@@ -81,22 +64,16 @@ pub fn findings(summary: &Summary, judgement: &Judgement, in_quorum: bool) -> Ve
             }
         }
     }
-    if let Some(detect) = judgement.service.detect.filter(|detect| *detect > LATE) {
-        let setting = if in_quorum { "broker.session.timeout.ms" } else { "zookeeper.session.timeout.ms" };
-        let text =
-            format!("{} until anybody reacted; `{setting}` says when a silent broker is given up", about(detect));
-        found(Weight::Medium, "slow detection", text);
-    }
     if judgement.sessions_expired > 0 && summary.phases.iter().all(|one| one.phase == Phase::Before) {
         let sessions = many(judgement.sessions_expired, if in_quorum { "broker" } else { "session" });
-        found(Weight::Medium, "false alarm", format!("{sessions} given up though nothing was wrong"));
+        found(Weight::Medium, "false alarm", format!("{sessions} fenced or expired without any fault"));
     }
     let each = summary.counts.leader_changes / judgement.service.partitions.max(1);
     if each >= RESTLESS {
-        found(Weight::Medium, "restless leaders", format!("a partition changed its leader {each} times on average"));
+        found(Weight::Medium, "leader churn", format!("a partition changed its leader {each} times on average"));
     }
     if let Some(took) = judgement.recovery.filter(|took| *took > LONG) {
-        let last = judgement.recovered.back.first().map(|(law, _)| format!("; last came back: {}", law.says()));
+        let last = judgement.recovered.back.first().map(|(law, _)| format!("; last to be restored: {}", law.says()));
         let text = format!("{} after the last fault{}", about(took), last.unwrap_or_default());
         found(Weight::Medium, "slow recovery", text);
     }
@@ -105,7 +82,7 @@ pub fn findings(summary: &Summary, judgement: &Judgement, in_quorum: bool) -> Ve
     if after > before + 1 && after * 100 > before * (100 + BUSIER) {
         let text = format!(
             "one broker leads {after} of {partitions} partitions in the end, none more than {before} before; \
-             `auto.leader.rebalance.enable` and `leader.imbalance.check.interval.seconds` say when that is mended"
+             `auto.leader.rebalance.enable` and `leader.imbalance.check.interval.seconds` decide when leaders move back"
         );
         found(Weight::Medium, "imbalance", text);
     }

@@ -11,7 +11,9 @@ use scenarios::{Scenario, Seeds};
 use serde::Serialize;
 use serde_json::json;
 
+use super::answer::Answer;
 use super::mirrors;
+use super::outcome::Report;
 use crate::kernel::Observer;
 use crate::run::Finished;
 use replay::story::figures::Summary;
@@ -31,10 +33,10 @@ pub struct JsonLines<W> {
 }
 
 #[derive(Serialize)]
-struct ObservationLine<'a> {
+struct Typed<'a, T> {
     r#type: &'static str,
     #[serde(flatten)]
-    seen: &'a Observed,
+    fields: &'a T,
 }
 
 impl<W: Write> JsonLines<W> {
@@ -100,7 +102,24 @@ impl<W: Write> JsonLines<W> {
         self.line(&mirrors::json(mirror));
     }
 
-    /// All lines after the observations.
+    /// All lines after the observations: timeline, impact, summary, and those of [`Self::end`].
+    pub fn report(&mut self, finished: &Finished, report: &Report, replay: Option<&str>, exit: u8) {
+        let impact = &report.answer.impact;
+        report.timeline.iter().for_each(|line| self.typed("timeline", line));
+        impact.write_stalls.iter().for_each(|stall| self.typed("write_stall", stall));
+        impact.read_stalls.iter().for_each(|stall| self.typed("read_stall", stall));
+        impact.client_downtime.iter().for_each(|period| self.typed("client_downtime", period));
+        impact.losses.iter().for_each(|loss| self.typed("loss", loss));
+        impact.skips.iter().for_each(|skip| self.typed("skip", skip));
+        for (summary, (name, judgement)) in impact.clusters.iter().zip(&finished.clusters) {
+            self.cluster(name, summary, judgement);
+        }
+        finished.mirrors.iter().for_each(|mirror| self.mirror(mirror));
+        self.typed("summary", &summary(&report.answer));
+        self.end(finished, &impact.summary, replay, exit);
+    }
+
+    /// The lines of invariants, expectations and figures, and the last line.
     pub fn end(&mut self, finished: &Finished, figures: &Summary, replay: Option<&str>, exit: u8) {
         for report in &finished.judgement.reports {
             self.law(report);
@@ -166,6 +185,10 @@ impl<W: Write> JsonLines<W> {
         self.line(&line);
     }
 
+    fn typed(&mut self, r#type: &'static str, fields: &impl Serialize) {
+        self.line(&Typed { r#type, fields });
+    }
+
     fn line(&mut self, value: &impl Serialize) {
         if self.error.is_some() {
             return;
@@ -173,6 +196,24 @@ impl<W: Write> JsonLines<W> {
         let written = serde_json::to_writer(&mut self.out, value).map_err(io::Error::from);
         self.error = written.and_then(|()| self.out.write_all(b"\n")).err();
     }
+}
+
+/// The fields of the `summary` line.
+fn summary(answer: &Answer) -> serde_json::Value {
+    let impact = &answer.impact;
+    let mut line = json!(answer.metrics());
+    line["causes"] = json!(answer.causes.iter().chain(&answer.minor_causes).collect::<Vec<_>>());
+    line["effects"] = json!(answer.effects);
+    line["not_simulated"] = json!(answer.not_simulated);
+    line["rejected_sends"] = json!(impact.rejected_sends);
+    line["indeterminate_sends"] = json!(impact.indeterminate_sends);
+    line["no_producer_ns"] = json!(impact.longest_without_producer());
+    line["no_controller_ns"] = json!(impact.no_controller);
+    line["stale_controller_fenced"] = json!(impact.stale_controller_fenced);
+    line["metadata_stall_ns"] = json!(impact.longest_metadata_stall());
+    line["failed_elections"] = json!(impact.failed_elections);
+    line["failed_rebalances"] = json!(impact.failed_rebalances);
+    line
 }
 
 fn figures_line(figures: &Summary, judgement: &Judgement) -> serde_json::Value {
@@ -208,6 +249,6 @@ fn service(levels: &ServiceLevels) -> serde_json::Value {
 
 impl<W: Write> Observer for JsonLines<W> {
     fn observe(&mut self, seen: &Observed) {
-        self.line(&ObservationLine { r#type: "observation", seen });
+        self.typed("observation", seen);
     }
 }

@@ -1,4 +1,4 @@
-//! What a run was judged by, for people: the laws by family, or the whole table.
+//! The invariants of a run as text: by family, or one by one.
 
 use std::fmt::Write as _;
 
@@ -6,7 +6,7 @@ use models::laws::{LawReport, Outcome};
 use models::time::Span;
 use replay::story::many;
 
-/// What laws are about, by the letters that their names begin with.
+/// Families of invariants, by the prefix of their ids.
 const FAMILIES: [(&str, &str); 9] = [
     ("J-", "clients"),
     ("R-", "replicas"),
@@ -19,63 +19,80 @@ const FAMILIES: [(&str, &str); 9] = [
     ("L-", "recovery"),
 ];
 
-/// How many laws of each family held; those that had nothing to judge are counted at the end.
+/// The invariants by family. Those that nothing exercised are counted at the end.
 pub fn families(reports: &[LawReport]) -> String {
-    let mut out = String::from("\nLaws (--laws lists them)\n");
+    let mut out = String::from("\nInvariants (--verbose lists them)\n");
     for (letter, name) in FAMILIES {
         let family = || reports.iter().filter(|report| report.name.starts_with(letter));
-        let count = |is: fn(&Outcome) -> bool| family().filter(|report| is(&report.outcome)).count();
-        let (held, broken) = (count(|it| *it == Outcome::Held), count(|it| matches!(it, Outcome::Broken(_))));
-        if held + broken == 0 {
-            continue;
+        let count = |label: &str| family().filter(|report| outcome(report) == label).count();
+        let counts = [PASSED, ALLOWED, VIOLATED].map(|label| (count(label), label));
+        let counts: Vec<String> =
+            counts.iter().filter(|(n, _)| *n > 0).map(|(n, label)| format!("{n} {label}")).collect();
+        if !counts.is_empty() {
+            let checks = many(family().map(|report| report.judged).sum(), "check");
+            let _ = writeln!(out, "  {name:<16} {} ({checks})", counts.join(", "));
         }
-        let broken = if broken > 0 { format!(", {broken} BROKEN") } else { String::new() };
-        let facts = many(family().map(|report| report.judged).sum(), "fact");
-        let _ = writeln!(out, "  {name:<16} {held} held{broken} ({facts})");
     }
-    let idle = reports.iter().filter(|it| matches!(it.outcome, Outcome::NotExercised | Outcome::NotJudged(_))).count();
+    let idle = reports.iter().filter(|it| ![PASSED, ALLOWED, VIOLATED].contains(&outcome(it))).count();
     if idle > 0 {
-        let _ = writeln!(out, "  {:<16} {idle} more had nothing to judge", "");
+        let _ = writeln!(out, "  {:<16} {idle} more not exercised or not checkable", "");
     }
     out
 }
 
-/// Breaches that the settings permit, by the reason: what an operator should know although nothing failed.
-pub fn permitted(reports: &[LawReport]) -> String {
+const PASSED: &str = "passed";
+const ALLOWED: &str = "violated (allowed)";
+const VIOLATED: &str = "VIOLATED";
+
+fn outcome(report: &LawReport) -> &'static str {
+    match report.outcome {
+        Outcome::Broken(_) => VIOLATED,
+        _ if report.permitted > 0 => ALLOWED,
+        Outcome::Held => PASSED,
+        Outcome::NotExercised => "not exercised",
+        Outcome::NotJudged(_) => "not checked",
+    }
+}
+
+/// Violations that the configuration allows: each reason with its invariants and their counts.
+pub(super) fn allowed(reports: &[LawReport]) -> Vec<(&str, Vec<String>)> {
     let mut reasons: Vec<(&str, Vec<String>)> = Vec::new();
     for report in reports {
         for (count, reason) in report.notes.iter().filter_map(|note| note.split_once(" permitted: ")) {
-            let breach = format!("{} {count}", report.name);
+            let violations = format!("{} {count}", report.name);
             match reasons.iter_mut().find(|(known, _)| *known == reason) {
-                Some((_, breaches)) => breaches.push(breach),
-                None => reasons.push((reason, vec![breach])),
+                Some((_, all)) => all.push(violations),
+                None => reasons.push((reason, vec![violations])),
             }
         }
     }
+    reasons
+}
+
+/// The section on violations that the configuration allows; empty if there are none.
+pub fn permitted(reports: &[LawReport]) -> String {
     let mut out = String::new();
-    for (reason, breaches) in reasons {
+    for (reason, violations) in allowed(reports) {
         if out.is_empty() {
-            out.push_str("\nBroken, and not promised by these settings (law and count)\n");
+            out.push_str("\nViolations that your configuration allows (invariant and count)\n");
         }
-        let _ = writeln!(out, "  permitted: {reason}\n    {}", breaches.join(", "));
+        let _ = writeln!(out, "  {reason}\n    {}", violations.join(", "));
     }
     out
 }
 
-/// Every law, with the number of facts that it judged.
+/// Every invariant, with its number of checks.
 pub fn table(reports: &[LawReport]) -> String {
-    let mut out = String::from("\nLaws\n");
+    let mut out = String::from("\nInvariants\n");
     for report in reports {
         let outcome = match &report.outcome {
-            Outcome::Held => "held".to_owned(),
-            Outcome::Broken(_) => "BROKEN".to_owned(),
-            Outcome::NotExercised => "not exercised".to_owned(),
-            Outcome::NotJudged(why) => format!("not judged: {why}"),
+            Outcome::NotJudged(why) => format!("{}: {why}", outcome(report)),
+            _ => outcome(report).to_owned(),
         };
-        let facts = if report.judged == 1 { "fact" } else { "facts" };
+        let facts = if report.judged == 1 { "check" } else { "checks" };
         let wait = report.longest_wait.filter(|wait| *wait > Span::ZERO);
         let wait = wait.map_or_else(String::new, |wait| format!(", longest wait {wait}"));
-        let _ = writeln!(out, "  {:<26} {outcome:<14} {:>9} {facts}{wait}", report.name, report.judged);
+        let _ = writeln!(out, "  {:<26} {outcome:<18} {:>9} {facts}{wait}", report.name, report.judged);
         for note in &report.notes {
             let _ = writeln!(out, "  {:<26}   {note}", "");
         }

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use models::laws::{Heartbeats, Lag, MirrorFigures};
 use models::time::{Instant, Span};
-use replay::story::{about, grouped, many};
+use replay::story::{about, many};
 use replay::verdict::mirrors::MirrorVerdict;
 use serde_json::{Value, json};
 
@@ -21,7 +21,7 @@ pub fn text(mirrors: &[MirrorVerdict], start: Instant) -> String {
         // Writing to a string cannot fail.
         let _ = writeln!(out, "\nMirror {name}");
         let copied = many(figures.copied, "record");
-        let _ = writeln!(out, "  copied           {copied}, and {} again", grouped(figures.duplicates));
+        let _ = writeln!(out, "  mirrored         {copied}, {}", many(figures.duplicates, "duplicate"));
         let _ =
             writeln!(out, "  missing          {} that the source has acknowledged", many(figures.missing, "record"));
         lag(&mut out, figures, start);

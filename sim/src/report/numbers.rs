@@ -1,9 +1,10 @@
-//! The figures of a run, each as the answer to a question that an operator asks.
+//! The metrics of a run as text.
 
 use std::fmt::Write as _;
 
 use models::laws::ServiceLevels;
 use models::time::Span;
+use replay::impact::{Impact, Replication, STALL};
 use replay::story::figures::{Counts, Summary};
 use replay::story::phases::{Phase, PhaseSummary};
 use replay::story::{about, grouped, many};
@@ -12,27 +13,35 @@ use replay::verdict::recovery::Recovery;
 
 use super::findings::findings;
 
-/// How long a year may be without service at 99.99 %.
+/// The annual error budget at 99.99 %.
 const FOUR_NINES: Span = Span::from_ms(3_153_600);
-/// Laws that took longest to hold again are told up to this many.
+/// Number of the slowest liveness invariants that are listed.
 const SLOWEST: usize = 3;
 
-/// Figures of the run, or of the cluster that `of` names: ` of east`.
+/// The metrics that need no [`Impact`]. `of` names the cluster, if there are several: ` of east`.
 pub fn figures(of: &str, summary: &Summary, judgement: &Judgement) -> String {
+    metrics(of, summary, judgement, None)
+}
+
+/// The metrics of one cluster. `impact` is that of the whole run, with the cluster's index.
+pub(super) fn metrics(of: &str, summary: &Summary, judgement: &Judgement, impact: Option<(&Impact, usize)>) -> String {
     let counts = &summary.counts;
-    let until = if judgement.ended_early { " to the breach, where the run stopped" } else { "" };
-    let mut out = format!("\nFigures{of} (from the end of start-up{until})\n");
+    let until = if judgement.ended_early { " to where the run stopped" } else { "" };
+    let mut out = format!("\nMetrics{of} (from the end of the warm-up{until})\n");
     let mut row = |name: &str, text: String| {
         if !text.is_empty() {
             let _ = writeln!(out, "  {name:<16} {text}");
         }
     };
     let service = &judgement.service;
+    // The figures of the whole run stand under a cluster only if it is the only one.
+    let whole = impact.map(|(impact, _)| impact).filter(|impact| impact.clusters.is_empty());
     if counts.sent > 0 {
-        row("availability", availability(summary));
+        row("writes", writes(summary, impact.map_or(Span::ZERO, |(impact, _)| impact.longest_without_producer())));
         row("latency", latency(summary));
-        row("around faults", phases(&summary.phases));
-        row("outage", outage(service));
+        row("within 1 s", phases(&summary.phases));
+        row("total outage", total_outage(summary));
+        row("error budget", whole.map_or_else(String::new, error_budget));
     }
     if summary.sessions.writes > 0 {
         let sessions = &summary.sessions;
@@ -40,22 +49,22 @@ pub fn figures(of: &str, summary: &Summary, judgement: &Judgement) -> String {
         let gap = about(sessions.longest_gap);
         row(
             "sessions",
-            format!("{acknowledged} of {all} writes acknowledged, {unknown} unknown; longest time without one {gap}"),
+            format!("{acknowledged} of {all} writes acknowledged, {unknown} indeterminate; longest gap {gap}"),
         );
     }
-    // Without ZooKeeper nobody has a session: controllers fence who is silent.
+    // Without ZooKeeper there are no sessions: the controller fences silent brokers.
     let in_quorum = judgement.reports.iter().any(|report| report.name.starts_with("K-") && report.judged > 0);
-    row("failovers", changes(counts, in_quorum));
+    let changes = changes(counts, whole, in_quorum);
+    let detected = service.detect.filter(|_| !changes.is_empty());
+    row("changes", if changes.is_empty() { "none".to_owned() } else { changes });
     if counts.sent > 0 || summary.polled > 0 {
-        row("new leaders", new_leaders(service));
         row(
-            "reaction",
-            service.detect.map_or_else(String::new, |it| {
-                format!("{} after the first fault a session, an ISR or a leader changed", about(it))
-            }),
+            "time to detect",
+            detected.map_or_else(String::new, |it| format!("{} from the first fault to the first reaction", about(it))),
         );
-        row("replication", replication(service));
-        row("consumers", consumers(summary, service));
+        let health = impact.and_then(|(impact, cluster)| impact.replication.get(cluster));
+        row("replication", health.map_or_else(String::new, |health| replication(health, service)));
+        row("reads", format!("{} delivered, summed over all consumers", many(summary.polled, "record")));
     }
     out.push_str(&recovery(&judgement.recovered));
     let findings = findings(summary, judgement, in_quorum);
@@ -68,18 +77,30 @@ pub fn figures(of: &str, summary: &Summary, judgement: &Judgement) -> String {
     out
 }
 
-fn availability(summary: &Summary) -> String {
-    let counts = &summary.counts;
-    let percent = percent(summary.availability_ppm);
-    let fates = [(counts.refused, "refused"), (counts.unknown, "of unknown fate")];
-    let fates =
-        fates.iter().filter(|(count, _)| *count > 0).map(|(count, fate)| format!("; {} {fate}", grouped(*count)));
-    format!("{percent} of {} acknowledged within 1 s{}", many(counts.sent, "record"), fates.collect::<String>())
+fn writes(summary: &Summary, without_producer: Span) -> String {
+    let Counts { sent, acknowledged, refused, unknown, .. } = summary.counts;
+    let open = sent.saturating_sub(acknowledged + refused + unknown);
+    let outcomes = [
+        (acknowledged, "acknowledged"),
+        (refused, "rejected"),
+        (unknown, "indeterminate"),
+        (open, "without an outcome"),
+    ];
+    let outcomes =
+        outcomes.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!("{} {what}", grouped(*count)));
+    let idle = match without_producer {
+        Span::ZERO => String::new(),
+        idle => format!("; for {} no producer was running and nothing was sent", about(idle)),
+    };
+    format!("{} sent: {}{idle}", many(sent, "record"), outcomes.collect::<Vec<_>>().join(", "))
 }
 
 fn latency(summary: &Summary) -> String {
     let [half, most, nearly_all, slowest] =
         [summary.latency_p50_ns, summary.latency_p99_ns, summary.latency_p999_ns, summary.latency_max_ns].map(about);
+    if summary.counts.acknowledged == 0 {
+        return String::new();
+    }
     if half == slowest {
         return format!("every write took {half}");
     }
@@ -93,82 +114,71 @@ fn phases(phases: &[PhaseSummary]) -> String {
     }
     let one = |one: &PhaseSummary| {
         let when = match one.phase {
-            Phase::Before => "before",
+            Phase::Before => "before the faults",
             Phase::During => "during",
             Phase::After => "after",
         };
-        format!("{} {when}, median {}", percent(one.availability_ppm), about(one.latency_p50_ns))
+        let median = match one.latency_p50_ns {
+            Span::ZERO => "none acknowledged".to_owned(),
+            median => format!("median {}", about(median)),
+        };
+        format!("{} {when} ({median})", percent(one.availability_ppm))
     };
     phases.iter().map(one).collect::<Vec<_>>().join("; ")
 }
 
-pub(super) fn percent(ppm: u64) -> String {
+/// Parts per million as a percentage, rounded down.
+pub fn percent(ppm: u64) -> String {
     format!("{}.{:02} %", ppm / 10_000, ppm / 100 % 100)
 }
 
-fn outage(service: &ServiceLevels) -> String {
-    if service.unavailable_max == Span::ZERO {
-        return String::new();
+/// The longest time in which no partition acknowledged anything to any producer.
+fn total_outage(summary: &Summary) -> String {
+    match summary.longest_outage {
+        outage if outage < STALL => String::new(),
+        outage => format!("{} without an acknowledgement from any partition to any producer", about(outage)),
     }
-    let mean = mean(service.unavailable_sum, service.written);
-    let (worst, share) = (service.unavailable_max, service.unavailable_max.as_ns() * 1_000 / FOUR_NINES.as_ns());
-    let (whole, part) = (share / 10, share % 10);
-    format!(
-        "{} for the worst partition, {mean} on average; 99.99 % allow 53 min a year, of which this is {whole}.{part} %",
-        about(worst)
-    )
 }
 
-/// What changed hands.
-fn changes(counts: &Counts, in_quorum: bool) -> String {
+fn error_budget(impact: &Impact) -> String {
+    match impact.write_outage().as_ns() * 1_000 / FOUR_NINES.as_ns() {
+        0 => String::new(),
+        share => format!(
+            "the longest write outage uses {}.{} % of the annual budget at 99.99 % (53 min)",
+            share / 10,
+            share % 10
+        ),
+    }
+}
+
+fn changes(counts: &Counts, impact: Option<&Impact>, in_quorum: bool) -> String {
     let all = [
         (counts.controller_elections, "controller election"),
         (counts.zookeeper_elections, "ZooKeeper election"),
+        (impact.map_or(0, |impact| impact.failed_elections), "failed election"),
         (counts.sessions_expired, if in_quorum { "fenced broker" } else { "expired session" }),
         (counts.leader_changes, "leader change"),
         (counts.isr_shrinks, "ISR shrink"),
         (counts.isr_expansions, "ISR expansion"),
         (counts.truncations, "truncation"),
-        (counts.group_rebalances, "group rebalance"),
+        (counts.group_rebalances, "completed rebalance"),
+        (impact.map_or(0, |impact| impact.failed_rebalances), "failed rebalance"),
         (counts.coordinator_moves, "coordinator move"),
     ];
-    let some: Vec<_> = all.iter().filter(|(count, _)| *count > 0).map(|(count, what)| many(*count, what)).collect();
-    if some.is_empty() { "none".to_owned() } else { some.join(", ") }
+    all.iter().filter(|(count, _)| *count > 0).map(|(count, what)| many(*count, what)).collect::<Vec<_>>().join(", ")
 }
 
-fn new_leaders(service: &ServiceLevels) -> String {
-    let ServiceLevels { failovers, never_recovered, failover_p50, failover_max, .. } = service;
-    let mut out = match failovers {
-        0 => String::new(),
-        _ => {
-            format!("acknowledged again after {} in the median, {} at most", about(*failover_p50), about(*failover_max))
-        }
+fn replication(health: &Replication, service: &ServiceLevels) -> String {
+    let spell = |count: u64, what: &str, longest: Span| {
+        (count > 0).then(|| format!("{} {what} for up to {}", many(count, "partition"), about(longest)))
     };
-    if *never_recovered > 0 {
-        let partitions = many(*never_recovered, "partition");
-        out += &format!("{}{partitions} never acknowledged again", if out.is_empty() { "" } else { "; " });
-    }
-    out
-}
-
-fn replication(service: &ServiceLevels) -> String {
-    if service.under_replicated == Span::ZERO {
-        return String::new();
-    }
-    let below = match service.under_min_isr {
-        Span::ZERO => String::new(),
-        span => format!(" and below min ISR for {}", mean(span, service.partitions)),
-    };
-    let (under, lag) = (mean(service.under_replicated, service.partitions), about(service.replication_lag));
-    format!("on average a partition was under-replicated for {under}{below}; the slowest copy came {lag} late")
-}
-
-fn consumers(summary: &Summary, service: &ServiceLevels) -> String {
-    let late = match service.stale_read_max {
-        Span::ZERO => String::new(),
-        late => format!(", at most {} after their acknowledgement", about(late)),
-    };
-    format!("{} read{late}", many(summary.polled, "record"))
+    let parts = [
+        spell(health.under_replicated, "under-replicated", health.under_replicated_max),
+        spell(health.under_min_isr, "below min ISR", health.under_min_isr_max),
+        (service.replication_lag >= STALL)
+            .then(|| format!("maximum replication lag {}", about(service.replication_lag))),
+    ];
+    parts.into_iter().flatten().collect::<Vec<_>>().join("; ")
 }
 
 /// What took longest to be well again.
@@ -179,8 +189,4 @@ fn recovery(recovery: &Recovery) -> String {
         let _ = writeln!(out, "  {name:<16} after {}: {} ({})", about(*took), law.says(), law.name());
     }
     out
-}
-
-fn mean(sum: Span, of: u64) -> String {
-    about(Span::from_ns(sum.as_ns() / of.max(1)))
 }

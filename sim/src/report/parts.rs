@@ -2,15 +2,16 @@
 
 use std::fmt::Write as _;
 
-use models::laws::{LawReport, Violation};
 use models::time::{Instant, Span};
+use replay::impact::Cause;
 use replay::story::about;
 use scenarios::Scenario;
 use scenarios::schedule::{Schedule, Timed};
 use serde_json::{Value, json};
 
-use super::text::{fault, members, moment};
-use super::{glance, verdict};
+use super::answer::{Answer, Status};
+use super::text::{fault, members};
+use super::{verdict, violations};
 use crate::plan::Plan;
 use crate::run::Finished;
 
@@ -22,8 +23,33 @@ const AFTERMATH: Span = Span::from_secs(120);
 pub struct Parts([(&'static str, Vec<String>); 6]);
 
 impl Parts {
-    /// The parts of a finished run. `glance` is what it meant, a sentence each; `warnings` are those of the cluster's settings.
-    pub fn new(plan: &Plan, finished: &Finished, glance: &[String], warnings: &[String]) -> Self {
+    /// The parts of a finished run. `warnings` are those of the cluster's settings.
+    pub fn of(plan: &Plan, finished: &Finished, answer: &Answer, warnings: &[String]) -> Self {
+        let effects = answer.effects[1..].iter().map(|effect| effect.text.clone());
+        let not_simulated = answer.not_simulated.iter().map(|gap| format!("not simulated: {gap}"));
+        let observed = [verdict::headline(answer)].into_iter().chain(effects).chain(not_simulated).collect();
+        Self::assemble(plan, finished, observed, &answer.causes, warnings, answer.status == Status::Pass)
+    }
+
+    /// The same without a measured impact: `sentences` describe it instead.
+    #[doc(hidden)]
+    pub fn new(plan: &Plan, finished: &Finished, sentences: &[String], warnings: &[String]) -> Self {
+        let failures = violations::effects(finished).into_iter().map(|effect| effect.text);
+        let (observed, causes) =
+            (failures.chain(sentences.to_vec()).collect(), violations::causes(&plan.scenario, finished));
+        Self::assemble(plan, finished, observed, &causes, warnings, finished.judgement.is_clean())
+    }
+
+    fn assemble(
+        plan: &Plan,
+        finished: &Finished,
+        mut observed: Vec<String>,
+        causes: &[Cause],
+        warnings: &[String],
+        passed: bool,
+    ) -> Self {
+        let met = finished.judgement.expectations.iter().filter(|met| met.met);
+        observed.extend(met.map(|met| format!("met: {}", met.what)));
         let Plan { scenario, seeds, schedule } = plan;
         let mut what = vec![format!("{} (seed {seeds})", scenario.name)];
         what.extend(scenario.description.lines().map(str::to_owned));
@@ -36,9 +62,9 @@ impl Parts {
             ("scenario", what),
             ("steps", steps(scenario, schedule)),
             ("expected", expected(finished)),
-            ("observed", observed(finished, glance)),
-            ("cause", cause(scenario, schedule, finished)),
-            ("remedy", remedy(finished, warnings)),
+            ("observed", observed),
+            ("cause", cause(scenario, schedule, finished, causes)),
+            ("remedy", remedy(causes, warnings, passed)),
         ])
     }
 
@@ -61,59 +87,36 @@ impl Parts {
 
 fn steps(scenario: &Scenario, schedule: &Schedule) -> Vec<String> {
     if schedule.faults.is_empty() {
-        return vec!["nothing goes wrong".to_owned()];
+        return vec!["no faults".to_owned()];
     }
     schedule.faults.iter().map(|timed| fault(timed, scenario)).collect()
 }
 
 fn expected(finished: &Finished) -> Vec<String> {
     let judged = finished.judgement.reports.iter().filter(|report| report.judged > 0).count();
-    let laws = format!("the laws of Kafka and ZooKeeper hold ({judged} were put to the test)");
+    let laws = format!("the invariants of Kafka and ZooKeeper hold ({judged} were checked)");
     let own = finished.judgement.expectations.iter().map(|met| met.expected.clone());
     [laws].into_iter().chain(own).collect()
 }
 
-fn observed(finished: &Finished, glance: &[String]) -> Vec<String> {
-    let broken = first_broken(finished).map(|(report, violation)| {
-        format!("BROKEN {} at {} s: {}", report.name, moment(violation.at, finished.start), violation.what)
-    });
-    let own = finished.judgement.expectations.iter().map(|met| format!("{}: {}", verdict::word(met), met.what));
-    let all: Vec<String> = broken.into_iter().chain(own).collect();
-    let sentences = glance.iter().filter(|sentence| !sentence.starts_with(glance::KNOWN)).cloned();
-    all.into_iter().chain(sentences).collect()
-}
-
-/// The breach that came first; what follows is mostly its consequence.
-fn first_broken(finished: &Finished) -> Option<(&LawReport, &Violation)> {
-    let reports = finished.judgement.reports.iter();
-    reports.filter_map(|report| Some((report, verdict::violation(report)?))).min_by_key(|(_, violation)| violation.at)
-}
-
-fn cause(scenario: &Scenario, schedule: &Schedule, finished: &Finished) -> Vec<String> {
-    let mut lines = Vec::new();
-    if let Some((report, violation)) = first_broken(finished) {
-        lines.push(format!("{} was broken: {}", report.name, report.law.says()));
-        lines.push(before(violation.at, scenario, schedule, finished.start));
-        lines.extend(glance::known_defects(&finished.judgement));
+fn cause(scenario: &Scenario, schedule: &Schedule, finished: &Finished, causes: &[Cause]) -> Vec<String> {
+    let mut lines: Vec<String> = causes.iter().map(|cause| cause.text.clone()).collect();
+    if let Some((report, violation)) = violations::in_order(&finished.judgement).first() {
+        lines.push(format!("{}: {}", report.name, before(violation.at, scenario, schedule, finished.start)));
     }
     for met in finished.judgement.expectations.iter().filter(|met| !met.met) {
         let when = met.since.map(|since| before(since, scenario, schedule, finished.start));
         let why = match when {
             Some(when) => when,
-            None if !met.known => "nothing happened that it could tell of".to_owned(),
+            None if !met.known => "nothing happened that it could measure".to_owned(),
             None => "it adds up over the run".to_owned(),
         };
         lines.push(format!("{}: {why}", met.name));
     }
-    let notes = finished.judgement.reports.iter().flat_map(|report| &report.notes);
-    for (_, reason) in notes.filter_map(|note| note.split_once(" permitted: ")) {
-        let line = format!("not promised by these settings: {reason}");
-        if !lines.contains(&line) {
-            lines.push(line);
-        }
-    }
+    let allowed = super::laws::allowed(&finished.judgement.reports).into_iter();
+    lines.extend(allowed.map(|(reason, _)| format!("allowed by the configuration: {reason}")));
     if lines.is_empty() {
-        lines.push("nothing went against what was expected".to_owned());
+        lines.push("no outage, loss or violation to explain".to_owned());
     }
     lines
 }
@@ -137,27 +140,10 @@ fn before(at: Instant, scenario: &Scenario, schedule: &Schedule, start: Instant)
     }
 }
 
-fn remedy(finished: &Finished, warnings: &[String]) -> Vec<String> {
-    let judgement = &finished.judgement;
-    let mut lines = Vec::new();
-    if let Some((report, _)) = first_broken(finished) {
-        for defect in judgement.defects.iter().filter(|defect| defect.facts().laws.contains(&report.name)) {
-            lines.push(match defect.facts().fixed_in {
-                "never" => format!("{} has no release without it", defect.ticket()),
-                releases => format!("{} is repaired in {releases}", defect.ticket()),
-            });
-        }
+fn remedy(causes: &[Cause], warnings: &[String], passed: bool) -> Vec<String> {
+    if passed {
+        return vec!["none is needed".to_owned()];
     }
-    if !judgement.is_clean() {
-        lines.extend(warnings.iter().cloned());
-    }
-    if judgement.recovery.is_none() && !judgement.ended_early {
-        lines.push("the cluster had not come back by itself when the run ended: somebody has to restart it".to_owned());
-    }
-    if lines.is_empty() {
-        let none =
-            if judgement.is_clean() { "none is needed" } else { "no setting and no release is known that prevents it" };
-        lines.push(none.to_owned());
-    }
-    lines
+    let lines: Vec<String> = causes.iter().filter_map(|cause| cause.fix.clone()).chain(warnings.to_vec()).collect();
+    if lines.is_empty() { vec!["none is known for this cause; `sim audit` searches for one".to_owned()] } else { lines }
 }

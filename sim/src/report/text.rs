@@ -3,12 +3,16 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use models::defect::Defects;
+use models::observation::Observation;
 use models::time::{Instant, Span};
 use replay::record::Outcome;
+use replay::story::event::Event;
 use replay::story::repeats::told_once;
 use replay::story::timeline::Line;
 use replay::story::{about, many};
 use scenarios::cluster::{Cluster, FIXED};
+use scenarios::fault::Fault;
 use scenarios::schedule::{Schedule, Timed};
 use scenarios::topology::{Link, Topology};
 use scenarios::{Scenario, Seeds};
@@ -37,7 +41,17 @@ pub fn header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> String 
     }
     out.push_str(&links(&scenario.topology));
     let (warm_up, faults) = (about(scenario.phases.warm_up), about(scenario.phases.faults));
-    let _ = writeln!(out, "phases     {warm_up} of start-up, {faults} of faults, then quiet until all is well again");
+    let _ = writeln!(out, "phases     {warm_up} of warm-up, {faults} of faults, then recovery and a final read");
+    if let (least, most) = scenario.start_up
+        && most > Span::ZERO
+    {
+        let range = if least == most { about(most) } else { format!("{} to {}", about(least), about(most)) };
+        let _ = writeln!(out, "start-up   a server takes {range} to start");
+    } else if schedule.faults.iter().any(|timed| matches!(timed.fault, Fault::Restart { .. })) {
+        out.push_str(
+            "start-up   servers start instantly, so restarts look cheaper than they are; set `supervisor.start_up`\n",
+        );
+    }
     if schedule.faults.is_empty() {
         out.push_str("schedule   no faults\n");
     }
@@ -77,13 +91,17 @@ fn links(topology: &Topology) -> String {
 pub fn members(cluster: &Cluster) -> String {
     let kafka = match cluster.kafka.brokers.len() {
         0 => "no Kafka".to_owned(),
-        brokers => format!("{} ({})", many(brokers as u64, "broker"), release("Kafka", &cluster.kafka.version)),
+        brokers => format!(
+            "{} ({})",
+            many(brokers as u64, "broker"),
+            release("Kafka", &cluster.kafka.version, cluster.kafka.defects)
+        ),
     };
     let metadata = match &cluster.kafka.quorum {
         Some(quorum) => format!("{} (KRaft)", many(quorum.controllers.len() as u64, "controller")),
         None => {
             let servers = many(cluster.zookeeper.servers.len() as u64, "ZooKeeper server");
-            format!("{servers} ({})", release("ZooKeeper", &cluster.zookeeper.version))
+            format!("{servers} ({})", release("ZooKeeper", &cluster.zookeeper.version, cluster.zookeeper.defects))
         }
     };
     format!("{kafka}, {metadata}")
@@ -108,14 +126,15 @@ fn cluster(scenario: &Scenario, sites: &str) -> String {
             let _ = writeln!(out, "defects    {some} and {more} more that these releases have: see `sim defects list`");
         }
     }
-    for gap in cluster.gaps() {
-        let _ = writeln!(out, "differs    {gap}");
-    }
     out
 }
 
-fn release(of: &str, version: &str) -> String {
-    if version == FIXED { format!("{of} without known defects") } else { format!("{of} {version}") }
+fn release(of: &str, version: &str, defects: Defects) -> String {
+    match (version, defects.iter().count()) {
+        (FIXED, 0) => format!("{of} without known bugs"),
+        (FIXED, count) => format!("{of} with {} enabled", many(count as u64, "known bug")),
+        _ => format!("{of} {version}"),
+    }
 }
 
 fn workload(scenario: &Scenario) -> String {
@@ -124,13 +143,13 @@ fn workload(scenario: &Scenario) -> String {
     if scenario.cluster.has_kafka() {
         let _ = writeln!(
             out,
-            "workload   {} x {}, RF {}, min ISR {}, acks {}, {} records/s of {} bytes",
+            "workload   {} x {}, RF {}, min ISR {}, acks {}, {}/s of {} bytes",
             many(workload.topics.into(), "topic"),
             many(workload.partitions.into(), "partition"),
             workload.replication_factor,
             replay::verdict::judge::min_isr(scenario),
             replay::verdict::judge::acks_word(scenario),
-            workload.records_per_second,
+            many(workload.records_per_second.into(), "record"),
             workload.record_size,
         );
     }
@@ -151,7 +170,7 @@ fn workload(scenario: &Scenario) -> String {
 
 /// The story, with what repeats told once. Of the start-up only who came to lead.
 pub fn timeline(lines: &[Line], start: Instant) -> String {
-    let mut out = String::from("\nWhat happened (in seconds from the end of start-up)\n");
+    let mut out = String::from("\nTimeline (in seconds from the end of the warm-up)\n");
     let (starting, story) = lines.split_at(lines.partition_point(|line| line.at < start));
     in_office(starting).into_iter().for_each(|line| write_line(&mut out, line, start));
     let story = told_once(story);
@@ -165,19 +184,23 @@ pub fn timeline(lines: &[Line], start: Instant) -> String {
     }
     last.iter().for_each(|line| write_line(&mut out, line, start));
     if story.is_empty() {
-        let _ = writeln!(out, "  {:>10}  nothing that is worth a line", "");
+        let _ = writeln!(out, "  {:>10}  no events", "");
     }
     out
 }
 
-/// Who came to lead during the start-up, in each cluster.
+/// The last ZooKeeper leader and controller of the warm-up, in each cluster.
 fn in_office(starting: &[Line]) -> Vec<&Line> {
     let mut newest = BTreeMap::new();
-    for office in [" leads the ensemble", " has taken over"] {
-        for line in starting {
-            if let Some((who, _)) = line.text.split_once(office) {
-                newest.insert((who.rsplit_once('.').map(|(cluster, _)| cluster), office), line);
-            }
+    for line in starting {
+        if let Event::Observed {
+            observation: Observation::ZkRole { .. } | Observation::ControllerReady { .. }, ..
+        } = line.event
+        {
+            // The text starts with the process, whose name starts with its cluster's.
+            let cluster =
+                line.text.split(' ').next().and_then(|name| name.rsplit_once('.')).map(|(cluster, _)| cluster);
+            newest.insert((cluster, line.topic), line);
         }
     }
     let mut lines: Vec<&Line> = newest.into_values().collect();
@@ -186,14 +209,17 @@ fn in_office(starting: &[Line]) -> Vec<&Line> {
 }
 
 #[test]
-fn of_the_start_up_everybody_is_named_who_came_to_lead() {
-    let texts =
-        ["a.zk1 leads the ensemble, epoch 1", "b.zk3 leads the ensemble, epoch 1", "a.zk2 leads the ensemble, epoch 2"];
-    let line =
-        |text: &&str| Line { at: Instant::ZERO, until: Instant::ZERO, topic: "zookeeper", text: (*text).to_owned() };
-    let lines: Vec<Line> = texts.iter().map(line).collect();
-    let told: Vec<&str> = in_office(&lines).iter().map(|line| &*line.text).collect();
-    assert_eq!(told, [texts[2], texts[1]]);
+fn the_warm_up_shows_the_last_leader_of_each_cluster() {
+    use models::id::{ProcessId, Zxid};
+    let names = replay::story::names::Names::new(["a.zk1", "b.zk3", "a.zk2"].map(str::to_owned));
+    let line = |(process, epoch)| {
+        let observation =
+            Observation::ZkRole { role: models::observation::ZkRole::Leading, epoch, last_zxid: Zxid::ZERO };
+        Line::new(Instant::ZERO, Event::Observed { process: ProcessId(process), observation }, &names)
+    };
+    let lines = [(0, 1), (1, 1), (2, 2)].map(line);
+    let shown: Vec<&str> = in_office(&lines).iter().map(|line| &*line.text).collect();
+    assert_eq!(shown, ["a.zk2 leads the ensemble, epoch 2", "b.zk3 leads the ensemble, epoch 1"]);
 }
 
 fn write_line(out: &mut String, line: &Line, start: Instant) {
@@ -216,20 +242,23 @@ pub fn next(finished: &Finished, again: &str, page: &str, replay: Option<&str>) 
     let lasted = about(*ended - Instant::ZERO);
     let _ = writeln!(out, "\nfingerprint {fingerprint:016x} over {}, {lasted} of virtual time", many(*events, "event"));
     out.push_str("\nWhat next\n");
-    let mut row = |what: &str, command: &str| {
-        let _ = writeln!(out, "  {what:<16} {command}");
-    };
+    let mut row = |what: &str, command: &str| out.push_str(&next_step(what, command));
     if finished.judgement.is_clean() {
         row("look at it", page);
         return out;
     }
     if let Some(file) = replay {
         row("look at it", &command(["report", file]));
-        row("why it broke", &command(["explain", file]));
+        row("trace the cause", &command(["explain", file]));
         row("make it small", &command(["shrink", file]));
         row("step through it", &command(["replay", file, "--step"]));
         row("how likely", &command(["odds", file]));
     }
     row("run it again", again);
     out
+}
+
+/// A row of the section on what to type next.
+pub fn next_step(what: &str, command: &str) -> String {
+    format!("  {what:<16} {command}\n")
 }

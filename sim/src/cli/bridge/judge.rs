@@ -1,24 +1,28 @@
 //! `sim bridge judge`: what real hosts did, judged by the laws that simulated runs obey, and told in the same words.
 
+use std::borrow::Cow;
 use std::io::{BufWriter, Write};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use models::observation::{Observation, Observed};
 use models::time::Instant;
 use replay::bridge::observe::history::History;
 use replay::bridge::observe::trial::{Source, Verdict};
 use replay::record::{BrokenLaw, Outcome};
-use replay::story::apart::Apart;
-use replay::story::figures::Figures;
+use replay::story::roles::Roles;
+use replay::story::scope;
 use scenarios::schedule::Schedule;
 use scenarios::{Scenario, Seeds};
 
 use crate::cli::args::Format;
-use crate::cli::tell::{OutputFlags, Reporter};
+use crate::cli::tell::OutputFlags;
 use crate::cli::{Exit, Failure, advice, input, output};
 use crate::kernel::Observer;
+use crate::report::answer::Status;
 use crate::report::json::JsonLines;
-use crate::report::text;
+use crate::report::outcome::{Report, Reporter};
+use crate::report::{text, verdict};
 use crate::run::Finished;
 
 /// `sim bridge judge`.
@@ -51,20 +55,16 @@ pub(super) fn read(path: &Path) -> Result<History, Failure> {
 }
 
 fn people(history: &History, flags: &OutputFlags, mut out: impl Write) -> Result<Exit, Failure> {
-    let mut reporter = Reporter::new(&history.deployment, history.start());
-    let verdict = history.judge(&mut |seen, _| reporter.observe(seen));
-    let finished = finished(&verdict);
-    let clean = finished.judgement.is_clean();
-    let told = reporter.finish(&finished);
-    if !flags.quiet || !clean {
-        write!(out, "{}", told.verdict(&finished))?;
+    let (verdict, finished, report) = check(history, |_| {});
+    if !flags.quiet || report.answer.status != Status::Pass {
+        write!(out, "{}", verdict::text(&report.answer, &finished.judgement, flags.laws))?;
     }
     if !flags.quiet {
         let schedule = Schedule::draw(&history.scenario, history.header.seed);
         write!(out, "\n{}", text::header(&as_it_went(history), Seeds::from(history.header.seed), &schedule))?;
         let releases = &history.header.releases;
         writeln!(out, "observed   real hosts: Kafka {}, ZooKeeper {}", releases.kafka, releases.zookeeper)?;
-        told.story(&finished, flags.laws, &mut out)?;
+        write!(out, "{}", report.details(&finished, flags.laws))?;
         let lasted = verdict.ended - Instant::ZERO;
         writeln!(
             out,
@@ -80,20 +80,42 @@ fn programs(history: &History, flags: &OutputFlags, out: impl Write) -> Result<E
     let schedule = Schedule::draw(&history.scenario, history.header.seed);
     let (scenario, deployment) = (&as_it_went(history), &history.deployment);
     let mut lines = JsonLines::new(out);
-    let mut figures = Apart::new(deployment, |_| Figures::new(history.start()));
     lines.run(scenario, deployment, Seeds::from(history.header.seed), &schedule, &advice::warnings(scenario));
-    let verdict = history.judge(&mut |seen, source| {
-        if !flags.no_observations && source == Source::Observers {
+    let (_, finished, report) = check(history, |seen| {
+        if !flags.no_observations {
             lines.observe(seen);
         }
-        figures.observe(seen);
     });
-    let finished = finished(&verdict);
-    let (summary, _) = figures.of_run(verdict.ended, &finished.judgement, &[]);
     let exit = exit(&finished);
-    lines.end(&finished, &summary, None, exit as u8);
+    lines.report(&finished, &report, None, exit as u8);
     lines.finish()?;
     Ok(exit)
+}
+
+/// Checks a history and measures its impact. `watcher` sees what the observers saw.
+fn check(history: &History, mut watcher: impl FnMut(&Observed)) -> (Verdict, Finished, Report) {
+    let scenario = as_it_went(history);
+    let schedule = Schedule::draw(&history.scenario, history.header.seed);
+    let (mut reporter, mut roles) = (Reporter::new(&scenario), Roles::default());
+    let verdict = history.judge(&mut |seen, source| {
+        if source == Source::Observers {
+            watcher(seen);
+        }
+        roles.observe(seen);
+        let mut seen = Cow::Borrowed(seen);
+        // A history does not record the links that a fault hits. The causes need them, and the schedule has them.
+        if let Observation::FaultBegin { fault, .. } = seen.what
+            && let Some(timed) = schedule.faults.iter().find(|timed| timed.id == fault)
+            && let Observation::FaultBegin { scope: hit, .. } = &mut seen.to_mut().what
+        {
+            **hit = scope::of(&timed.fault, &scenario, &history.deployment, &roles).0;
+        }
+        reporter.observe(&seen);
+    });
+    let finished = finished(&verdict);
+    let mut report = reporter.finish(&finished);
+    report.answer.not_simulated.clear();
+    (verdict, finished, report)
 }
 
 /// The scenario with the start-up as long as it really took.

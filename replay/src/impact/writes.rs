@@ -1,0 +1,158 @@
+//! Write stalls per producer and partition.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use models::id::{ProcessId, TopicPartition};
+use models::observation::{Observation, Observed};
+use models::time::Instant;
+
+use super::{STALL, WriteStall};
+
+/// Follows every producer's wait for every partition.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Writes {
+    start: Instant,
+    waits: BTreeMap<(ProcessId, TopicPartition), Wait>,
+    stalls: Vec<WriteStall>,
+    /// Whether the workload has ended.
+    stopped: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Wait {
+    /// Records whose outcome is open.
+    pending: u64,
+    /// Start of the wait. A failed send does not end it: the producer still cannot write.
+    since: Option<Instant>,
+}
+
+impl Writes {
+    /// Counts no time before `start`.
+    pub(crate) fn new(start: Instant) -> Self {
+        Self { start, ..Self::default() }
+    }
+
+    pub(crate) fn observe(&mut self, seen: &Observed) {
+        let (producer, now) = (seen.process, seen.at.max(self.start));
+        match seen.what {
+            _ if self.stopped => {}
+            Observation::Send { partition, .. } => {
+                let wait = self.waits.entry((producer, partition)).or_default();
+                wait.pending += 1;
+                wait.since.get_or_insert(now);
+            }
+            Observation::SendOk { partition, .. } => {
+                let wait = self.waits.entry((producer, partition)).or_default();
+                wait.pending = wait.pending.saturating_sub(1);
+                let since = std::mem::replace(&mut wait.since, (wait.pending > 0).then_some(now));
+                self.stalls.extend(stall((producer, partition), since, now, true));
+            }
+            Observation::SendFail { partition, .. } | Observation::SendUnknown { partition, .. } => {
+                let wait = self.waits.entry((producer, partition)).or_default();
+                wait.pending = wait.pending.saturating_sub(1);
+            }
+            // A producer that is not running waits for nothing. Its downtime is reported separately.
+            Observation::Pause => self.interrupt(now, |process| process == producer),
+            Observation::Down { .. } => {
+                self.interrupt(now, |process| process == producer);
+                self.of(producer).for_each(|wait| wait.pending = 0);
+            }
+            Observation::Resume => self.of(producer).for_each(|wait| wait.since = (wait.pending > 0).then_some(now)),
+            Observation::LastRead => {
+                self.interrupt(now, |_| true);
+                self.stopped = true;
+            }
+            _ => {}
+        }
+    }
+
+    fn of(&mut self, producer: ProcessId) -> impl Iterator<Item = &mut Wait> {
+        let from = self.waits.range_mut((producer, TopicPartition::default())..);
+        from.take_while(move |((process, _), _)| *process == producer).map(|(_, wait)| wait)
+    }
+
+    fn interrupt(&mut self, now: Instant, applies: impl Fn(ProcessId) -> bool) {
+        for (key, wait) in self.waits.iter_mut().filter(|((producer, _), _)| applies(*producer)) {
+            self.stalls.extend(stall(*key, wait.since.take(), now, false));
+        }
+    }
+
+    /// Open waits: producer, partition and start.
+    pub(crate) fn open(&self) -> impl Iterator<Item = (ProcessId, TopicPartition, Instant)> {
+        self.waits.iter().filter_map(|((producer, partition), wait)| Some((*producer, *partition, wait.since?)))
+    }
+
+    /// Number of partitions that were written to.
+    pub(crate) fn partitions(&self) -> usize {
+        self.waits.keys().map(|(_, partition)| partition).collect::<BTreeSet<_>>().len()
+    }
+
+    /// All stalls of a run that ends `now`, by start time and without causes.
+    pub(crate) fn finish(mut self, now: Instant) -> Vec<WriteStall> {
+        self.interrupt(now, |_| true);
+        self.stalls.sort_by_key(|stall| (stall.from, stall.producer, stall.partition));
+        self.stalls
+    }
+}
+
+fn stall(
+    (producer, partition): (ProcessId, TopicPartition),
+    since: Option<Instant>,
+    until: Instant,
+    resumed: bool,
+) -> Option<WriteStall> {
+    let from = since.filter(|since| until - *since >= STALL)?;
+    Some(WriteStall { producer, partition, from, until, resumed, causes: Vec::new() })
+}
+
+#[cfg(test)]
+mod tests {
+    use models::id::ValueId;
+    use models::kafka::config::Acks;
+    use models::kafka::protocol::ErrorCode;
+    use models::time::Span;
+
+    use super::*;
+
+    const PARTITION: TopicPartition = TopicPartition { topic: models::id::Topic(0), partition: 0 };
+    const VALUE: ValueId = ValueId(0);
+    const SEND: Observation =
+        Observation::Send { partition: PARTITION, value: VALUE, acks: Acks::All, idempotent: true, max_in_flight: 5 };
+    const OK: Observation =
+        Observation::SendOk { partition: PARTITION, value: VALUE, offset: None, acks: Acks::All, latency: Span::ZERO };
+    const FAIL: Observation =
+        Observation::SendUnknown { partition: PARTITION, value: VALUE, error: ErrorCode::RequestTimedOut };
+
+    /// Producer, start, end and resumption of each stall in a run of 100 s whose warm-up lasts 5 s.
+    fn stalls(history: &[(u64, u16, Observation)]) -> Vec<(u16, u64, u64, bool)> {
+        let at = |second| Instant::ZERO + Span::from_secs(second);
+        let mut writes = Writes::new(at(5));
+        for (second, process, what) in history.iter().cloned() {
+            writes.observe(&Observed { at: at(second), process: ProcessId(process), incarnation: 1, what });
+        }
+        let brief = |it: WriteStall| (it.producer.0, it.from.as_ms() / 1_000, it.until.as_ms() / 1_000, it.resumed);
+        writes.finish(at(100)).into_iter().map(brief).collect()
+    }
+
+    #[test]
+    fn an_acknowledgement_to_another_producer_ends_no_stall() {
+        assert_eq!(stalls(&[(10, 1, SEND), (20, 2, SEND), (20, 2, OK), (50, 1, OK)]), [(1, 10, 50, true)]);
+    }
+
+    #[test]
+    fn a_failed_send_ends_no_stall() {
+        assert_eq!(stalls(&[(10, 1, SEND), (20, 1, FAIL), (30, 1, SEND), (31, 1, OK)]), [(1, 10, 31, true)]);
+    }
+
+    #[test]
+    fn a_pending_record_keeps_waiting_after_an_earlier_one_is_acknowledged() {
+        assert_eq!(stalls(&[(10, 1, SEND), (10, 1, SEND), (10, 1, OK)]), [(1, 10, 100, false)]);
+    }
+
+    #[test]
+    fn the_warm_up_a_pause_and_the_final_read_do_not_count() {
+        let history =
+            [(1, 1, SEND), (8, 1, Observation::Pause), (40, 1, Observation::Resume), (60, 0, Observation::LastRead)];
+        assert_eq!(stalls(&history), [(1, 5, 8, false), (1, 40, 60, false)]);
+    }
+}
