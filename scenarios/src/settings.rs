@@ -10,16 +10,20 @@
 //! | the delay of one link, the site of one host | `wan.london.frankfurt`, `site.zk4.fra` |
 //! | any of the first three after the name of one of several clusters | `standby.min.insync.replicas` |
 
+mod differences;
 mod general;
 mod layout;
 mod options;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+pub use self::differences::{Difference, differences};
 use self::general::{OF_CLUSTER, OF_WORLD};
 use self::options::Owner;
 use crate::nearest::hint;
 use crate::scenario::Scenario;
+use crate::workload::Workload;
+use crate::{NotSimulated, librdkafka};
 
 /// Reason why a setting was not applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -61,6 +65,8 @@ impl Scenario {
             changed = changed.apply(key, value).map_err(|why| format!("{key}={value}: {}", self.explain(key, why)))?;
         }
         let all = || settings.iter().map(|(key, value)| format!("{key}={value}")).collect::<Vec<_>>().join(", ");
+        let mut workloads = changed.others.iter().map(|other| &other.workload).chain([&changed.workload]);
+        workloads.try_for_each(Workload::check_size).map_err(|why| format!("{}: {why}", all()))?;
         let valid = Self::parse("", &changed.to_yaml()).map_err(|errors| {
             let messages: BTreeSet<String> = errors.into_iter().map(|error| error.message).collect();
             format!("{}: {}", all(), messages.into_iter().collect::<Vec<_>>().join("; "))
@@ -82,7 +88,7 @@ impl Scenario {
     /// [`Scenario::with_setting`] accepts for it. Faults and expectations are not settings.
     ///
     /// Where brokers or clients differ, the value lists one value for each, separated by `, `. With several clusters, keys
-    /// start with the cluster's name. Derived entries, which cannot be set, are `mode`, `known.bugs` and those that start
+    /// start with the cluster's name. Derived entries, which cannot be set, are `mode`, `known.bugs`, `not.simulated` and those that start
     /// with `layout.`, such as `layout.voters` = `london 2, frankfurt 2`.
     pub fn setting_values(&self) -> BTreeMap<String, String> {
         let mut values = BTreeMap::new();
@@ -94,6 +100,11 @@ impl Scenario {
         }
         values.extend(general::values(OF_WORLD, self).chain(options::of_mirrors(self)).chain(layout::of_world(self)));
         values
+    }
+
+    /// Returns whether `key` names a setting, whether or not it applies to this scenario.
+    pub fn is_setting(&self, key: &str) -> bool {
+        self.apply(key, "").err() != Some(Refusal::Unknown)
     }
 
     fn apply(&self, key: &str, value: &str) -> Result<Self, Refusal> {
@@ -143,6 +154,13 @@ impl Scenario {
             return format!(
                 "`{key}` is derived and cannot be set; move a host with `site.HOST=SITE`, or edit the scenario file"
             );
+        }
+        let name = Owner::ALL.iter().find_map(|owner| key.strip_prefix(owner.prefix())).unwrap_or(key);
+        if let Some(feature) = NotSimulated::feature_of(key).or_else(|| NotSimulated::feature_of(name)) {
+            return format!("`{key}` is not simulated ({feature}), so no run can show its effect");
+        }
+        if let Some(java) = librdkafka::java_name(name) {
+            return format!("`{name}` is a librdkafka property, and only the Java client is modelled; use `{java}`");
         }
         let options = Owner::ALL.into_iter().flat_map(Owner::keys);
         let keys: Vec<String> = values.into_keys().chain(options).chain(layout::keys(self)).collect();

@@ -1,5 +1,7 @@
-//! The article's question as a family of scenarios: what becomes of a stretch cluster after a cut of the WAN, by variant
-//! and by length of the cut. Each can be printed as an ordinary file.
+//! The scenarios of `sim outcomes`: a cluster under a network partition, by variant and by duration. Each can be printed as
+//! an ordinary file. [`Variant`] lists the variants for two sites; [`Case`] adds those for three or more.
+
+mod cases;
 
 use std::fmt;
 
@@ -7,19 +9,19 @@ use models::defect::Defect;
 use models::id::HostId;
 use models::time::Span;
 
+pub use self::cases::Case;
 use crate::expect::Expect;
 use crate::fault::{Fault, HostSelector, Place, ProcessSelector, Route};
 use crate::library;
 use crate::scenario::Scenario;
-use crate::schedule::Planned;
+use crate::schedule::{FOREVER, Planned};
 use crate::topology::SiteId;
+use crate::wan::{CUT_AT, PERMANENT_PHASE};
 use crate::workload::{ClientGroup, SessionConfig};
 
 /// The scenario of the library that has the article's cluster, with its versions.
 pub const ARTICLE: &str = "wan-cut-zero-controllers";
 
-/// When the cut begins, after the warm-up.
-const CUT_AT: Span = Span::from_secs(10);
 /// Longer than a session lives after a new ZooKeeper leader has begun (18 s and a tick), with the time to elect one.
 const PAUSE: Span = Span::from_secs(40);
 /// A process that is killed stays down for this long; its supervisor adds its own delay.
@@ -119,19 +121,21 @@ impl Variant {
     /// What it is about, in one line.
     pub fn text(self) -> &'static str {
         match self {
-            Self::Plain => "all packets between the sites are lost",
-            Self::OneWay => "packets from the first site to the second are lost, the others arrive",
-            Self::Flapping => "13 s cut, 7 s sound, and again",
-            Self::ShortSessions => "sessions of 6 s instead of 18 s",
-            Self::ControllerPause => "the controller stands still for 40 s, beginning 2 s before the heal",
+            Self::Plain => "all packets between the sites are dropped",
+            Self::OneWay => "packets from the first site to the second are dropped; the other direction works",
+            Self::Flapping => "the link is down for 13 s and up for 7 s, repeatedly",
+            Self::ShortSessions => "`zookeeper.session.timeout.ms=6000`, the default before Kafka 2.5",
+            Self::ControllerPause => "the controller is paused for 40 s, starting 2 s before the partition heals",
             Self::BrokersRestarted => "every broker is killed half-way and restarts",
             Self::ZooKeepersRestarted => "every ZooKeeper server is killed half-way and restarts",
-            Self::BrokerOnly => "brokers lose one another, and still reach ZooKeeper or the controllers",
-            Self::ZooKeeperOnly => "ZooKeeper's traffic is lost, that of brokers passes",
+            Self::BrokerOnly => "only brokers are partitioned; they still reach ZooKeeper or the controllers",
+            Self::ZooKeeperOnly => "only ZooKeeper traffic is dropped",
             Self::ThreeAndOne => "three ZooKeeper servers at the first site, one at the second",
-            Self::OwnQuorums => "each site is made an ensemble of its own half-way, undone at the heal",
+            Self::OwnQuorums => {
+                "operators make each site its own ensemble half-way, and merge them when the partition heals"
+            }
             Self::HungEventThread => "as controller-pause, with KAFKA-8532 switched on",
-            Self::NoTickTime => "no `tickTime` line in zoo.cfg, so that it is 3000",
+            Self::NoTickTime => "no `tickTime` line in zoo.cfg, so it defaults to 3000",
             Self::LongSyncLimit => "`syncLimit=10`",
         }
     }
@@ -147,11 +151,11 @@ impl Variant {
     /// A cut of length `cut` in place of all that goes wrong in `base`, with a light load, so that thousands of them can be run.
     /// `None` if the variant does not fit the cluster: all need two sites, some also ZooKeeper, or hosts for it alone.
     pub fn of(self, base: &Scenario, cut: Span) -> Option<Scenario> {
-        if self.needs_zookeeper() && base.cluster.kafka.quorum.is_some() {
+        if self.needs_zookeeper() && base.cluster.kafka.quorum.is_some() || self.needs_heal() && cut == FOREVER {
             return None;
         }
         let mut scenario = light(base);
-        scenario.name = format!("wan-cut-{}-{}s", self.word(), cut.as_ms() / 1000);
+        scenario.name = name(self.word(), cut);
         scenario.description = self.text().to_owned();
         let sides = Sides::of(base)?;
         let half = CUT_AT + cut.scaled(1, 2);
@@ -203,9 +207,22 @@ impl Variant {
             let kafka = &mut scenario.cluster.kafka;
             kafka.defects = kafka.defects.with(Defect::HungEventThread);
         }
-        scenario.phases.faults = faults.iter().map(Planned::end).max().unwrap_or(CUT_AT);
+        let end = faults.iter().map(Planned::end).max().unwrap_or(CUT_AT);
+        scenario.phases.faults = if cut == FOREVER { CUT_AT + PERMANENT_PHASE } else { end };
         scenario.faults = faults;
         Some(scenario)
+    }
+
+    /// Returns whether the variant times an event by the end or the middle of the cut.
+    fn needs_heal(self) -> bool {
+        matches!(
+            self,
+            Self::ControllerPause
+                | Self::HungEventThread
+                | Self::BrokersRestarted
+                | Self::ZooKeepersRestarted
+                | Self::OwnQuorums
+        )
     }
 
     /// Whether it is about ZooKeeper's settings or servers.
@@ -308,6 +325,15 @@ fn light(base: &Scenario) -> Scenario {
     let config = SessionConfig { servers, shuffle: true, session_timeout: PROBE_SESSION, pause: PROBE_EVERY };
     scenario.workload.sessions.push(ClientGroup { host: scenario.workload.admin, count: 1, group: None, config });
     scenario
+}
+
+/// Returns the name of the scenario of one cell.
+fn name(variant: &str, cut: Span) -> String {
+    if cut == FOREVER {
+        format!("wan-cut-{variant}-forever")
+    } else {
+        format!("wan-cut-{variant}-{}s", cut.as_ms() / 1000)
+    }
 }
 
 fn kill(at: Span, process: ProcessSelector) -> Planned {

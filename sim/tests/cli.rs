@@ -9,6 +9,9 @@ use std::process::{Command, Output};
 #[path = "cli/pages.rs"]
 mod pages;
 
+#[path = "cli/what_if.rs"]
+mod what_if;
+
 fn sim(folder: &Path, args: &[&str]) -> Output {
     Command::new(env!("CARGO_BIN_EXE_sim")).current_dir(folder).args(args).output().expect("the binary runs")
 }
@@ -85,8 +88,12 @@ fn two_runs_are_told_apart_by_what_they_are_given_and_where_they_part() {
     let same = diff("three-zookeepers-2-1@3", "three-zookeepers-2-1@3");
     assert!(same.contains("the same run"), "{same}");
     let seeds = diff("three-zookeepers-2-1@3", "three-zookeepers-2-1@4");
-    for part in ["  seed\n    one      3\n    other    4\n", "They part at -", "one run ", "the other "] {
+    for part in ["  seed\n    first    3\n    second   4\n", "The seeds differ", "Timeline of the second run"] {
         assert!(seeds.contains(part), "`{part}` is missing in:\n{seeds}");
+    }
+    let setting = text(&sim(folder.path(), &["diff", "acks-1-loss", "--set", "acks=all"]));
+    for part in ["  acks\n    first    1\n    second   all\n", "The timelines first differ at +2"] {
+        assert!(setting.contains(part), "`{part}` is missing in:\n{setting}");
     }
 }
 

@@ -158,8 +158,8 @@ fn a_run_that_keeps_going_tells_the_breach_and_leaves_the_record_of_the_run_that
 fn nothing_is_green_that_did_not_run() {
     let table: &[(&[&str], &str)] = &[
         (&["fuzz", "--shard", "4/4", "--seeds", "0..8"], "--shard 4/4: none of the seeds 0..8 is in this part"),
-        (&["outcomes", "--seeds", "0", "--cut", "30s"], "expected a whole number, 1 or more"),
-        (&["defects", "verify", "--seeds", "0"], "expected a whole number, 1 or more"),
+        (&["outcomes", "--seeds", "0", "--cut", "30s"], "a count of 1 or more"),
+        (&["defects", "verify", "--seeds", "0"], "a count of 1 or more"),
         (&["survey", "--seeds", "0"], "expected A..B with A < B"),
     ];
     refuses(table);

@@ -146,11 +146,14 @@ pub(super) const OF_WORLD: &[Field] = &[
     },
     Field {
         keys: &["supervisor.start_up", "start_up"],
-        get: |it| Ok(format!("{}..{}", show_span(it.start_up.0), show_span(it.start_up.1))),
+        get: |it| Ok(show_range(it.start_up)),
+        set: |it, text| range(text).map(|range| it.start_up = range),
+    },
+    Field {
+        keys: &["supervisor.broker_start_up", "broker_start_up"],
+        get: |it| Ok(it.broker_start_up.map(show_range).unwrap_or_default()),
         set: |it, text| {
-            let (low, high) = text.split_once("..").unwrap_or((text, text));
-            let range = parse_span(low).zip(parse_span(high)).filter(|(low, high)| low <= high);
-            it.start_up = range.ok_or_else(|| Refusal::expected("a time or an ascending range, such as 30s..40s"))?;
+            it.broker_start_up = (!text.is_empty()).then(|| range(text)).transpose()?;
             Ok(())
         },
     },
@@ -191,6 +194,16 @@ pub(super) fn values(fields: &[Field], scenario: &Scenario) -> impl Iterator<Ite
 /// Parses a length of time with its unit.
 pub(super) fn span(text: &str) -> Result<Span, Refusal> {
     parse_span(text).ok_or_else(|| Refusal::expected(units::expected_span(text)))
+}
+
+fn range(text: &str) -> Result<(Span, Span), Refusal> {
+    let (low, high) = text.split_once("..").unwrap_or((text, text));
+    let range = parse_span(low).zip(parse_span(high)).filter(|(low, high)| low <= high);
+    range.ok_or_else(|| Refusal::expected("a time or an ascending range, such as 30s..40s"))
+}
+
+fn show_range((low, high): (Span, Span)) -> String {
+    format!("{}..{}", show_span(low), show_span(high))
 }
 
 fn number<T: FromStr>(text: &str) -> Result<T, Refusal> {

@@ -11,6 +11,7 @@ use crate::units::{show_signed_span, show_size, show_span};
 use crate::workload::ClientGroup;
 use crate::yaml::{unknown, written};
 
+pub(super) const KNOWN_BUGS: &str = "known.bugs";
 const WAN: &str = "wan";
 const SITE: &str = "site.";
 
@@ -68,6 +69,7 @@ pub(super) fn of_world(scenario: &Scenario) -> Vec<(String, String)> {
     }
     let derived = [
         ("layout.links", summarize(topology.links.iter().map(|link| impairments(&link.netem)))),
+        ("not.simulated", Some(scenario.not_simulated.iter().map(ToString::to_string).collect::<Vec<_>>().join(", "))),
         ("layout.lan", Some(impairments(&topology.lan))),
         ("layout.hosts", summarize(topology.hosts.iter().map(hardware))),
         ("layout.mirror.workers", Some(per_site(topology, scenario.mirrors.iter().flat_map(|it| it.workers.clone())))),
@@ -100,7 +102,7 @@ pub(super) fn of_cluster(scenario: &Scenario) -> Vec<(String, String)> {
     });
     present([
         ("mode", Some(mode.to_owned())),
-        ("known.bugs", Some(bugs.join(", "))),
+        (KNOWN_BUGS, Some(bugs.join(", "))),
         ("layout.voters", Some(per_site(topology, voters))),
         ("layout.brokers", Some(per_site(topology, kafka.brokers.iter().map(|broker| broker.host)))),
         ("layout.producers", Some(per_site(topology, clients(&workload.producers)))),

@@ -3,7 +3,7 @@
 use models::kafka::config::{Acks, BrokerConfig, ConsumerConfig, ProducerConfig};
 use models::kafka::connect::MirrorConfig;
 use models::kafka::kraft::config::QuorumConfig;
-use models::options::OptionError;
+use models::options::{OptionError, OptionInfo};
 use models::zk::config::ZooKeeperConfig;
 
 use super::{Refusal, summarize};
@@ -31,7 +31,7 @@ pub(super) enum Owner {
 impl Owner {
     pub(super) const ALL: [Self; 5] = [Self::Broker, Self::Kraft, Self::ZooKeeper, Self::Producer, Self::Consumer];
 
-    fn prefix(self) -> &'static str {
+    pub(super) fn prefix(self) -> &'static str {
         match self {
             Self::Broker | Self::Kraft => "broker.",
             Self::ZooKeeper => "zookeeper.",
@@ -40,16 +40,19 @@ impl Owner {
         }
     }
 
-    fn names(self) -> Vec<&'static str> {
-        let table = match self {
+    fn table(self) -> Vec<OptionInfo> {
+        match self {
             Self::Broker => BrokerConfig::table(),
             Self::Kraft => QuorumConfig::table(),
             Self::ZooKeeper => ZooKeeperConfig::table(),
             Self::Producer => ProducerConfig::table(),
             Self::Consumer => ConsumerConfig::table(),
-        };
+        }
+    }
+
+    fn names(self) -> Vec<&'static str> {
         // The id identifies a broker; it is not a setting.
-        table.into_iter().map(|option| option.name).filter(|name| *name != "broker.id").collect()
+        self.table().into_iter().map(|option| option.name).filter(|name| *name != "broker.id").collect()
     }
 
     /// Returns the names of its options, with and without its prefix.
@@ -194,4 +197,12 @@ pub(super) fn of_mirrors(scenario: &Scenario) -> Vec<(String, String)> {
         Some((format!("{MIRROR}{name}"), summarize(each)?))
     };
     MirrorConfig::table().into_iter().filter_map(value).collect()
+}
+
+/// Returns whether `key` names an option and `value` is its default.
+pub(super) fn is_default(key: &str, value: &str) -> bool {
+    Owner::ALL.into_iter().any(|owner| {
+        let is_named = |name: &str| key == name || key.strip_prefix(owner.prefix()) == Some(name);
+        owner.table().iter().any(|option| is_named(option.name) && option.default == value)
+    })
 }

@@ -76,6 +76,9 @@ fn a_refusal_says_what_would_be_valid() {
         ("stretch-cluster", "site.zk4.fra", "londn", "did you mean `london`?"),
         ("stretch-cluster", "layout.voters", "3", "is derived"),
         ("stretch-cluster", "wan", "15", "with its unit"),
+        ("stretch-cluster", "producer.transactional.id", "x", "is not simulated (transactions)"),
+        ("stretch-cluster", "message.timeout.ms", "1", "use `delivery.timeout.ms`"),
+        ("stretch-cluster", "partitions", "60000", "more than 100000 partitions"),
         ("kraft-stretch-cluster", "tickTime", "1", "KRaft mode"),
         ("kraft-stretch-cluster", "zookeeper.session.timeout.ms", "1", "`broker.session.timeout.ms`"),
         ("acks-1-loss", "enable.idempotence", "true", "requires acks=all"),
@@ -99,4 +102,17 @@ fn every_listed_value_can_be_set_again() {
         assert!(values.len() > 100, "{name}");
         assert_eq!(base.with_settings(&values).unwrap(), base, "{name}");
     }
+}
+
+#[test]
+fn differences_name_what_confounds_a_comparison_of_modes() {
+    let found = super::differences(&[&scenario("stretch-cluster"), &scenario("kraft-stretch-cluster")]);
+    let values = |key: &str| {
+        let difference = found.iter().find(|difference| difference.key == key)?;
+        Some(difference.values.iter().map(|value| value.as_deref().unwrap_or("-")).collect::<Vec<_>>())
+    };
+    assert_eq!(values("min.insync.replicas"), Some(vec!["3", "2"]));
+    assert_eq!(values("layout.voters"), Some(vec!["london 2, frankfurt 2", "london 2, frankfurt 1"]));
+    assert_eq!([values("acks"), values("snapCount"), values("broker.session.timeout.ms")], [None, None, None]);
+    assert_eq!(super::differences(&[&scenario("three-zones"), &scenario("three-zones")]), []);
 }

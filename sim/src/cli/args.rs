@@ -25,6 +25,7 @@ use super::outcomes::OutcomesArgs;
 use super::replay::ReplayArgs;
 use super::report::ReportArgs;
 use super::scenarios::ScenariosCommand;
+use super::set::SetArgs;
 use super::shell::{CompletionsArgs, ManArgs};
 use super::shrink::ShrinkArgs;
 use super::survey::SurveyArgs;
@@ -45,6 +46,9 @@ pub struct Cli {
     /// Without a subcommand: how to run `stretch-cluster`.
     #[command(flatten)]
     pub run: RunFlags,
+    /// Without a subcommand: settings to override.
+    #[command(flatten)]
+    pub set: SetArgs,
 }
 
 /// What to do.

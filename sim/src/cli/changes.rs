@@ -4,23 +4,25 @@ use clap::Args;
 use models::time::Span;
 use scenarios::units::parse_span;
 
+use super::set::HEADING;
+
 /// Changes to a scenario from the command line.
 #[derive(Clone, Debug, Default, Args)]
 pub struct Changes {
     /// Length of the fault phase, e.g. `120s`, `5m`.
-    #[arg(long, value_name = "SPAN")]
+    #[arg(long, value_name = "SPAN", help_heading = HEADING)]
     pub duration: Option<String>,
     /// Number of topics.
-    #[arg(long)]
+    #[arg(long, help_heading = HEADING)]
     pub topics: Option<u16>,
     /// Partitions of each topic.
-    #[arg(long)]
+    #[arg(long, help_heading = HEADING)]
     pub partitions: Option<u16>,
-    /// Records per second in all.
-    #[arg(long)]
+    /// Records per second, over all producers.
+    #[arg(long, help_heading = HEADING)]
     pub rate: Option<u32>,
-    /// A law that is known to be broken, by name: go on past that and look for others. May be given several times.
-    #[arg(long = "known-breach", value_name = "LAW")]
+    /// Tolerate violations of this invariant and keep looking for others. Repeatable.
+    #[arg(long = "known-breach", value_name = "INVARIANT", help_heading = HEADING)]
     pub known_breaches: Vec<String>,
 }
 
@@ -44,8 +46,14 @@ pub(super) fn at_least_one(text: &str) -> Result<u64, String> {
 
 /// Reads a range of seeds, `A..B`; one number is the end of a range from 0.
 pub(super) fn seeds(text: &str) -> Result<(u64, u64), String> {
-    let expected = || "expected A..B with A < B, such as 0..200, or how many from 0 on".to_owned();
+    let expected = || "expected A..B with A < B, such as 0..200, or a count of 1 or more".to_owned();
     let (from, to) = text.split_once("..").unwrap_or(("0", text));
     let (from, to) = (from.parse().map_err(|_| expected())?, to.parse().map_err(|_| expected())?);
     if from < to { Ok((from, to)) } else { Err(expected()) }
+}
+
+/// Reads a range of seeds as [`seeds`] does, with at most `most` seeds in it.
+pub(super) fn seeds_up_to(text: &str, most: u64) -> Result<(u64, u64), String> {
+    let (from, to) = seeds(text)?;
+    if to - from <= most { Ok((from, to)) } else { Err(format!("expected at most {most} seeds")) }
 }

@@ -128,7 +128,7 @@ impl ClusterArgs {
     ///
     /// # Errors
     /// There is no such scenario, a pattern matches nothing, a file cannot be read, or answers were given without files.
-    pub(super) fn choose(&self, named: Option<&str>, default: &str) -> Result<Chosen, Failure> {
+    pub(super) fn choose_as_written(&self, named: Option<&str>, default: &str) -> Result<Chosen, Failure> {
         let words: Vec<String> = named.map(str::to_owned).into_iter().chain(self.words()).collect();
         if let Some(file) = named.map(experiment::File::find).transpose()?.flatten() {
             let placed = experiment::place(&file.scenario_name(), &file, self, &[])?;

@@ -1,51 +1,92 @@
-//! `--cut`: what becomes of a cluster when its WAN is cut and nothing else goes wrong.
+//! `--cut`: a network partition between sites, or the failure of one site, as the only fault of a run.
 
 use clap::Args;
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use models::time::Span;
+use scenarios::topology::{SiteId, Topology};
 use scenarios::units::parse_duration;
-use scenarios::{Scenario, nearest, wan};
+use scenarios::wan::{self, SiteFailure};
+use scenarios::{Scenario, nearest};
 
 use super::Failure;
 use super::changes::length;
 
-/// A cut of the WAN.
+const HEADING: &str = "Site failure";
+
+/// Flags that replace the faults of a scenario with one partition or site failure.
 #[derive(Clone, Debug, Default, Args)]
 pub struct CutArgs {
-    /// Partition the network between all sites for this long, e.g. `40s` or `forever`, starting 10 s after the warm-up.
-    /// Replaces the scenario's own faults.
-    #[arg(long, value_name = "SPAN")]
+    /// Replace the scenario's faults with a network partition of this duration, such as `40s` or `forever`, starting 10 s
+    /// after the warm-up. Without `--cut-site`, every site is partitioned from every other.
+    #[arg(long, value_name = "SPAN", help_heading = HEADING)]
     pub cut: Option<String>,
-    /// Cut only this site off; the others still reach one another.
-    #[arg(long, value_name = "SITE", requires = "cut")]
+    /// Affect only this site (data centre or availability zone); the others still reach each other.
+    #[arg(long, value_name = "SITE", requires = "cut", help_heading = HEADING)]
     pub cut_site: Option<String>,
+    /// How `--cut-site` fails: it is partitioned (the default), it loses power, its outgoing packets are dropped, or its
+    /// packets take 500 ms longer.
+    #[arg(long, value_name = "KIND", requires = "cut_site", value_parser = kind(), help_heading = HEADING)]
+    pub cut_kind: Option<SiteFailure>,
+    /// Affect only the link between `--cut-site` and this site: a partial partition.
+    #[arg(long, value_name = "SITE", requires = "cut_site", help_heading = HEADING)]
+    pub cut_peer: Option<String>,
+}
+
+fn kind() -> impl TypedValueParser<Value = SiteFailure> {
+    let named = |word: String| SiteFailure::WORDS.into_iter().find(|(known, _)| *known == word).map(|(_, kind)| kind);
+    PossibleValuesParser::new(SiteFailure::WORDS.map(|(word, _)| word)).map(move |word| named(word).unwrap_or_default())
 }
 
 impl CutArgs {
-    /// The scenario with the cut in place of its own faults; as it is if no cut was asked for.
+    /// Returns the scenario with the cut in place of its own faults; unchanged without `--cut`.
     ///
     /// # Errors
-    /// The length is none, there is no such site, or there is nothing between sites to be cut.
+    /// The duration is invalid, a site does not exist, or the scenario has only one site.
     pub(super) fn apply(&self, scenario: Scenario) -> Result<Scenario, Failure> {
         let Some(text) = &self.cut else { return Ok(scenario) };
-        let length =
-            parse_duration(text).or_else(|| length(text)).filter(|span| *span > Span::ZERO).ok_or_else(|| {
-                Failure::Input(format!("--cut {text}: expected a number with a unit, such as 40s or 5m, or `forever`"))
-            })?;
+        let duration = duration(text).filter(|span| *span > Span::ZERO).ok_or_else(|| {
+            Failure::Input(format!("--cut {text}: expected a number with a unit, such as 40s or 5m, or `forever`"))
+        })?;
         let topology = &scenario.topology;
-        let site = self.cut_site.as_ref().map(|name| {
-            topology.site(name).ok_or_else(|| {
-                let sites = topology.sites.join(", ");
-                let hint = nearest::hint(name, topology.sites.iter().map(String::as_str));
-                Failure::Input(format!("--cut-site {name}: there is no such site{hint}; the sites are {sites}"))
-            })
-        });
-        let fault = wan::cut(topology, site.transpose()?).ok_or_else(|| {
+        let site = self.cut_site.as_deref().map(|name| site(topology, "--cut-site", name)).transpose()?;
+        let peer = self.cut_peer.as_deref().map(|name| self::site(topology, "--cut-peer", name)).transpose()?;
+        let cut = wan::cut(topology, site).ok_or_else(|| {
             let sites = topology.sites.join(", ");
             Failure::Input(format!(
-                "--cut {text}: all hosts stand in one site, {sites}; a WAN lies between two or more. \
+                "--cut {text}: all hosts are in one site, {sites}, and a WAN needs two or more. \
                  `--sites 2` spreads the machines of your own files over two, here and in `sim import`"
             ))
         })?;
-        Ok(scenario.only("wan", fault, length))
+        let kind = self.cut_kind.unwrap_or_default();
+        match site {
+            Some(site) if peer == Some(site) => {
+                Err(Failure::Input("--cut-peer: expected another site than --cut-site".to_owned()))
+            }
+            Some(_) if peer.is_some() && kind == SiteFailure::PowerLoss => Err(Failure::Input(
+                "--cut-peer names a link, but --cut-kind power-loss affects the whole site".to_owned(),
+            )),
+            Some(site) if peer.is_some() || kind != SiteFailure::Isolate => {
+                Ok(scenario.only_all(kind.faults(topology, site, peer), duration))
+            }
+            _ => Ok(scenario.only("wan", cut, duration)),
+        }
+    }
+}
+
+/// Parses the duration of a cut: a span, a number of seconds, or `forever`.
+pub(super) fn duration(text: &str) -> Option<Span> {
+    parse_duration(text).or_else(|| length(text))
+}
+
+/// Returns the site that `flag` names.
+fn site(topology: &Topology, flag: &str, name: &str) -> Result<SiteId, Failure> {
+    let site = topology.site(name).ok_or_else(|| {
+        let sites = topology.sites.join(", ");
+        let hint = nearest::hint(name, topology.sites.iter().map(String::as_str));
+        Failure::Input(format!("{flag} {name}: there is no such site{hint}; the sites are {sites}"))
+    })?;
+    match topology.hosts_of(site).next() {
+        Some(_) => Ok(site),
+        None => Err(Failure::Input(format!("{flag} {name}: this site has no hosts"))),
     }
 }

@@ -11,7 +11,6 @@ use scenarios::schedule::Schedule;
 
 use super::args::Format;
 use super::campaign::Work;
-use super::changes::at_least_one;
 use super::hunt::HuntArgs;
 use super::table::{Column, Table, numbers, words};
 use super::{Exit, Failure, campaign, hunt, input, output};
@@ -33,9 +32,9 @@ pub enum DefectsCommand {
 pub struct VerifyArgs {
     /// One of the scenarios; default is all.
     pub scenario: Option<String>,
-    /// Seeds that must pass with every defect repaired.
-    #[arg(long, default_value_t = 20, value_parser = at_least_one)]
-    pub seeds: u64,
+    /// Seeds `A..B`, B excluded, that must pass with every known bug fixed.
+    #[arg(long, default_value = "0..20", value_parser = super::changes::seeds)]
+    pub seeds: (u64, u64),
     /// Runs at a time; 0 is one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
@@ -138,11 +137,11 @@ pub(super) fn first_schedule(scenario: &Scenario) -> u64 {
     if is_one { 0 } else { first_seed(scenario) }
 }
 
-fn examine(scenario: &Scenario, law: &str, within: u64, seeds: u64, work: &Work) -> Finding {
+fn examine(scenario: &Scenario, law: &str, within: u64, seeds: (u64, u64), work: &Work) -> Finding {
     let hits = work.map(0..within, |seed| breaks(scenario, law, seed));
     let first = hits.iter().find(|(_, hit)| **hit).map(|(seed, _)| *seed);
     let repaired = scenario.repaired();
-    let wrong = work.map(0..seeds, |seed| {
+    let wrong = work.map(seeds.0..seeds.1, |seed| {
         let finished = campaign::watch(&repaired, seed, &mut |_| {});
         campaign::broken(&finished).next().map(|(name, what)| format!("seed {seed}: {name}: {what}"))
     });
@@ -159,8 +158,10 @@ fn verify(args: &VerifyArgs) -> Result<Exit, Failure> {
         None => library::defects().iter().collect(),
     };
     let scenarios = entries.into_iter().map(about).collect::<Result<Vec<_>, _>>()?;
-    let runs =
-        scenarios.iter().map(|(_, shown)| args.seeds.saturating_add(shown.within.into())).fold(0, u64::saturating_add);
+    let runs = scenarios
+        .iter()
+        .map(|(_, shown)| (args.seeds.1 - args.seeds.0).saturating_add(shown.within.into()))
+        .fold(0, u64::saturating_add);
     let work = Work::new(runs, args.jobs)?;
     let mut out = output::report(Format::Text);
     Table::new(VERIFIED).head(&mut out)?;
@@ -173,7 +174,7 @@ fn verify(args: &VerifyArgs) -> Result<Exit, Failure> {
             break;
         }
         clean &= finding.with.0 > 0 && finding.without.0 == 0;
-        work.aside(|| finding.tell(&scenario.name, shown, args.seeds, &mut out))?;
+        work.aside(|| finding.tell(&scenario.name, shown, args.seeds.1 - args.seeds.0, &mut out))?;
     }
     let verdict = if clean { Exit::Clean } else { Exit::Broken };
     Ok(work.end().unwrap_or(verdict))

@@ -1,74 +1,103 @@
 //! `sim diff`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::io::Write;
 
 use clap::Args;
 use models::time::Instant;
+use replay::story::many;
 use replay::story::timeline::Line;
+use scenarios::settings::{self, Difference};
 
 use super::args::Format;
 use super::plan::{self, Plan};
+use super::set::{self, SetArgs};
 use super::{Exit, Failure, output, tell};
 use crate::report::outcome::{Report, Reporter};
 use crate::report::text::{self, moment};
 use crate::report::verdict;
 use crate::travel::doctor::{self, Diagnosis};
 
-/// More lines of one kind than this are counted.
+/// Lines of each timeline that are printed; further ones are counted.
 const MOST: usize = 12;
 
-/// `sim diff`.
+/// Arguments of `sim diff`.
 #[derive(Debug, Args)]
 pub struct DiffArgs {
-    /// A replay file; or a scenario, by name or file, and behind an `@` its seed: `stretch-cluster@7`.
+    /// A replay file, or a scenario by name or file, optionally with a seed: `stretch-cluster@7`.
     pub one: String,
-    /// The same of the other run.
-    pub other: String,
+    /// The run to compare it with. Default, with `--set`: the first one.
+    #[arg(required_unless_present = "set")]
+    pub other: Option<String>,
+    /// Override a setting of the second run: `sim diff acks-1-loss --set acks=all`. Repeatable.
+    #[arg(long, value_name = "KEY=VALUE", value_parser = set::pair)]
+    pub set: Vec<(String, String)>,
 }
 
-/// Tells where two runs part, and why.
+/// Prints the inputs in which two runs differ, their first differing event, and the result of each.
 ///
 /// # Errors
 /// There is no such run, or the output cannot be written.
 pub(super) fn diff(args: &DiffArgs) -> Result<Exit, Failure> {
-    let (one, other) = (run_of(&args.one)?, run_of(&args.other)?);
-    let start = |plan: &Plan| Instant::ZERO + plan.scenario.phases.warm_up;
+    let one = run_of(&args.one, &SetArgs::default())?;
+    let other = run_of(args.other.as_ref().unwrap_or(&args.one), &SetArgs { set: args.set.clone() })?;
     let mut out = output::report(Format::Text);
-    let causes = given(&one, &other);
-    write!(out, "{}", if causes.is_empty() { "\nBoth are given the same.\n".to_owned() } else { causes })?;
-    match doctor::compare_runs(&|| one.begin(), &|| other.begin(), Instant::MAX) {
-        Diagnosis::Deterministic { compared, fingerprint } => {
-            writeln!(out, "\nThey are the same run: {compared} things agree, fingerprint {fingerprint:016x}")?;
-            return Ok(Exit::Clean);
-        }
-        Diagnosis::Parted(difference) => {
-            let run = one.begin();
-            let at = difference.at().map_or_else(String::new, |at| format!(" at {} s", moment(at, start(&one))));
-            writeln!(out, "\nThey part{at}, after {} things that agree", difference.agreed)?;
-            let name = |id| run.deployment().name(id).to_owned();
-            write!(out, "{}", doctor::sides(&difference, start(&one), &name))?;
-        }
-        Diagnosis::Remembers { process, until } => {
-            let (who, at) = (one.scenario.deployment().name(process).to_owned(), moment(until, start(&one)));
-            writeln!(out, "\nThey part by {at} s: {who} remembers something else")?;
-        }
+    write!(out, "{}", inputs(&one, &other))?;
+    if one.seeds.start_up != other.seeds.start_up {
+        let hint = "To see the effect of one setting, keep the seed and add `--set KEY=VALUE`.";
+        writeln!(out, "\nThe seeds differ, so the runs differ from their first event. {hint}")?;
+    } else if !first_difference(&one, &other, &mut out)? {
+        return Ok(Exit::Clean);
     }
     let ((first, end), (second, other_end)) = (told(&one), told(&other));
     let same = first.iter().zip(&second).take_while(|(a, b)| a.topic == b.topic && a.text == b.text).count();
-    for (name, lines, end, plan) in [("one", first, end, &one), ("other", second, other_end, &other)] {
+    let next = [(&first, &one), (&second, &other)].map(|(lines, plan)| Some(lines.get(same)?.at - start(plan)));
+    match next.into_iter().flatten().min() {
+        Some(at) => writeln!(out, "\nThe timelines first differ at {} s.", moment(Instant::ZERO + at, Instant::ZERO))?,
+        None => writeln!(out, "\nThe timelines list the same events.")?,
+    }
+    for (name, lines, end, plan) in [("first", first, end, &one), ("second", second, other_end, &other)] {
         let what = if same == 0 { "" } else { ", from the first line that differs" };
-        writeln!(out, "\nWhat happened in the {name} run, {}{what}", title(plan))?;
+        writeln!(out, "\nTimeline of the {name} run, {}{what}", title(plan))?;
         for line in lines.iter().skip(same).take(MOST) {
             writeln!(out, "  {:>10}  {:<10} {}", moment(line.at, start(plan)), line.topic, line.text)?;
         }
         if lines.len() > same + MOST {
-            writeln!(out, "  {:>10}  and {} more lines", "", lines.len() - same - MOST)?;
+            writeln!(out, "  {:>10}  and {}", "", many((lines.len() - same - MOST) as u64, "more line"))?;
         }
         write!(out, "{end}")?;
     }
     Ok(Exit::Clean)
+}
+
+fn start(plan: &Plan) -> Instant {
+    Instant::ZERO + plan.scenario.phases.warm_up
+}
+
+/// Prints the first event in which the runs differ. Returns whether there is one.
+fn first_difference(one: &Plan, other: &Plan, out: &mut impl Write) -> std::io::Result<bool> {
+    let deployment = one.scenario.deployment();
+    match doctor::compare_runs(&|| one.begin(), &|| other.begin(), Instant::MAX) {
+        Diagnosis::Deterministic { compared, fingerprint } => {
+            writeln!(out, "\nThey are the same run: {compared} identical events, fingerprint {fingerprint:016x}")?;
+            return Ok(false);
+        }
+        Diagnosis::Parted(difference) => {
+            let at = difference.at().map_or_else(String::new, |at| {
+                let phase = if at < start(one) { " (during the warm-up)" } else { "" };
+                format!(" at {} s{phase}", moment(at, start(one)))
+            });
+            writeln!(out, "\nThe runs diverge{at}, after {}", many(difference.agreed, "identical event"))?;
+            write!(out, "{}", doctor::sides(&difference, start(one), &|id| deployment.name(id).to_owned()))?;
+        }
+        Diagnosis::Remembers { process, until } => {
+            let (who, at) = (deployment.name(process), moment(until, start(one)));
+            let phase = if until < start(one) { " (during the warm-up)" } else { "" };
+            writeln!(out, "\nThe runs diverge by {at} s{phase}: the state of {who} differs")?;
+        }
+    }
+    Ok(true)
 }
 
 fn title(plan: &Plan) -> String {
@@ -76,11 +105,11 @@ fn title(plan: &Plan) -> String {
 }
 
 /// A file may have an `@` in its name, so that is looked at first.
-fn run_of(typed: &str) -> Result<Plan, Failure> {
+fn run_of(typed: &str, set: &SetArgs) -> Result<Plan, Failure> {
     let seeded = typed.rsplit_once('@').and_then(|(name, seed)| Some((name, seed.parse().ok()?)));
     match seeded {
-        Some((name, seed)) if !std::path::Path::new(typed).exists() => plan::named(name, Some(seed)),
-        _ => plan::named(typed, None),
+        Some((name, seed)) if !std::path::Path::new(typed).exists() => plan::named(name, Some(seed), set),
+        _ => plan::named(typed, None, set),
     }
 }
 
@@ -93,32 +122,30 @@ fn told(plan: &Plan) -> (Vec<Line>, String) {
     (timeline, verdict::text(&answer, &finished.judgement, false))
 }
 
-/// In what the runs differ before their first event.
-fn given(one: &Plan, other: &Plan) -> String {
-    let all = |plan: &Plan| {
-        let mut settings = flat(&plan.scenario.to_yaml());
-        settings.retain(|field, _| !field.starts_with("description") && !field.starts_with("schedule"));
-        settings.insert("seed".to_owned(), plan.seeds.to_string());
+/// Lists the settings, faults, expectations and seeds in which the runs differ.
+fn inputs(one: &Plan, other: &Plan) -> String {
+    let rest = |plan: &Plan| {
+        let mut values = flat(&plan.scenario.to_yaml());
+        values.retain(|field, _| field.split('.').any(|part| part == "expect") || field == "rollback");
+        values.insert("seed".to_owned(), plan.seeds.to_string());
         for timed in &plan.schedule.faults {
-            settings.insert(format!("fault {}", timed.id), text::fault(timed, &plan.scenario));
+            values.insert(format!("fault {}", timed.id), text::fault(timed, &plan.scenario));
         }
-        settings
+        values
     };
-    let (one, other) = (all(one), all(other));
+    let (first, second) = (rest(one), rest(other));
+    let keys: BTreeSet<&String> = first.keys().chain(second.keys()).collect();
+    let others = keys
+        .into_iter()
+        .filter(|key| first.get(*key) != second.get(*key))
+        .map(|key| Difference { key: key.clone(), values: vec![first.get(key).cloned(), second.get(key).cloned()] });
     let mut out = String::new();
-    let fields: Vec<_> = one.keys().chain(other.keys().filter(|field| !one.contains_key(*field))).collect();
-    let differing: Vec<_> = fields.into_iter().filter(|field| one.get(*field) != other.get(*field)).collect();
-    if !differing.is_empty() {
-        out.push_str("\nWhat they are given\n");
+    for Difference { key, values } in settings::differences(&[&one.scenario, &other.scenario]).into_iter().chain(others)
+    {
+        let [first, second] = [0, 1].map(|index| values[index].as_deref().unwrap_or("-"));
+        let _ = writeln!(out, "  {key}\n    first    {first}\n    second   {second}");
     }
-    for field in differing.iter().take(4 * MOST) {
-        let value = |settings: &BTreeMap<String, String>| settings.get(*field).map_or("-", String::as_str).to_owned();
-        let _ = writeln!(out, "  {field}\n    one      {}\n    other    {}", value(&one), value(&other));
-    }
-    if differing.len() > 4 * MOST {
-        let _ = writeln!(out, "  and {} more settings", differing.len() - 4 * MOST);
-    }
-    out
+    if out.is_empty() { "\nThe inputs are the same.\n".to_owned() } else { format!("\nInputs that differ\n{out}") }
 }
 
 /// A scenario file as we write it, each value with its whole path: `cluster.zookeeper.options.tickTime`.

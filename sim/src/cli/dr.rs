@@ -142,8 +142,8 @@ pub(super) fn dr(args: &DrArgs) -> Result<Exit, Failure> {
 /// Returns the requested strategies, each with its scenario.
 fn strategies(args: &DrArgs) -> Result<Vec<(Strategy, Scenario)>, Failure> {
     let wanted = args.strategy.map_or_else(|| Strategy::ALL.to_vec(), |one| vec![one]);
-    if args.scenario.is_none() && !args.cluster.is_given() {
-        return Ok(wanted.into_iter().map(|strategy| (strategy, strategy.scenario())).collect());
+    if args.scenario.is_none() && !args.cluster.has_files() {
+        return wanted.into_iter().map(|it| Ok((it, args.cluster.apply_to_default(it.scenario())?))).collect();
     }
     let chosen = args.cluster.choose(args.scenario.as_deref(), "")?;
     chosen.remarks.iter().for_each(output::say);

@@ -19,17 +19,19 @@ const DEFAULT_CLUSTER: &str = "stretch-cluster";
 
 /// Which cluster experiments of other tools hit, and whom they mean.
 #[derive(Clone, Debug, Default, Args)]
-#[command(next_help_heading = "Experiments of other tools")]
+// A heading would otherwise extend to the flags that a command declares after these.
+#[command(next_help_heading = None::<&str>)]
 pub struct OntoArgs {
     /// The cluster that an experiment hits, if it is not one of your own files: a built-in scenario or a scenario file. Default:
     /// stretch-cluster.
-    #[arg(long, value_name = "SCENARIO")]
+    #[arg(long, value_name = "SCENARIO", help_heading = "Experiments of other tools")]
     pub on: Option<String>,
     /// Who is meant by a name, an address or a label in an experiment: a process, host, site or role of the cluster, or `nobody`.
-    #[arg(long, value_name = "NAME=WHO", value_parser = pair)]
+    #[arg(long, value_name = "NAME=WHO", value_parser = pair, help_heading = "Experiments of other tools")]
     pub target: Vec<(String, String)>,
-    /// The value of a variable that an experiment does not set itself, such as `--set LATENCY=100ms` or `--set 1=start`.
-    #[arg(long, value_name = "NAME=VALUE", value_parser = pair)]
+    /// Override a setting, such as `--set min.insync.replicas=2` or `--set acks=1`. Repeatable; `sim scenarios settings` lists
+    /// the keys. With an experiment of another tool, a name without a dot sets a variable: `--set LATENCY=100ms`, `--set 1=start`.
+    #[arg(long, value_name = "KEY=VALUE", value_parser = super::set::pair, help_heading = super::set::HEADING)]
     pub set: Vec<(String, String)>,
 }
 

@@ -36,6 +36,9 @@ pub struct ExplainArgs {
     /// Runs at a time; 0 is one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
+    /// Settings to override.
+    #[command(flatten)]
+    pub set: super::set::SetArgs,
 }
 
 /// Tells what a breach takes, and how it came about.
@@ -43,7 +46,7 @@ pub struct ExplainArgs {
 /// # Errors
 /// There is no such run, it broke nothing, or the output cannot be written.
 pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
-    let plan = plan::named(&args.run, args.seed)?;
+    let plan = plan::named(&args.run, args.seed, &args.set)?;
     let (broken, lines) = told(&plan);
     let Some(broken) = broken else {
         let what = "every law and expectation holds: there is nothing to explain";
@@ -63,6 +66,8 @@ pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
     writeln!(out, "\nWhat next")?;
     let seed = plan.seeds.faults.to_string();
     let words = if plan::is_replay(&args.run) { vec![&*args.run] } else { vec![&*args.run, "--seed", &seed] };
+    let set = args.set.words();
+    let words: Vec<&str> = words.into_iter().chain(set.iter().map(String::as_str)).collect();
     writeln!(out, "  look at it       {}", command([&["report"], &words[..]].concat()))?;
     Ok(interrupted.unwrap_or(Exit::Broken))
 }

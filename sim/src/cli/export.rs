@@ -22,7 +22,7 @@ pub struct ExportArgs {
     #[arg(long)]
     pub seed: Option<u64>,
     /// Where to write it; standard output if not given.
-    #[arg(long, short, value_name = "FILE")]
+    #[arg(long = "out", short = 'o', visible_alias = "output", value_name = "FILE")]
     pub output: Option<PathBuf>,
     /// How a host or process of the scenario is called there, such as `--name broker1=kafka-0`.
     #[arg(long, value_name = "NAME=THERE", value_parser = experiment::pair)]
@@ -33,6 +33,9 @@ pub struct ExportArgs {
     /// Exit status 0 even if the tool cannot say some of the faults.
     #[arg(long)]
     pub allow_missing: bool,
+    /// Settings to override.
+    #[command(flatten)]
+    pub set: super::set::SetArgs,
 }
 
 fn target() -> impl TypedValueParser<Value = Target> {
@@ -46,7 +49,7 @@ fn target() -> impl TypedValueParser<Value = Target> {
 /// # Errors
 /// The scenario is bad, or the file cannot be written.
 pub(super) fn export(args: &ExportArgs) -> Result<Exit, Failure> {
-    let (scenario, schedule, _) = input::schedule(&args.what, args.seed)?;
+    let (scenario, schedule, _) = input::schedule(&args.what, args.seed, &args.set)?;
     if let Some((unknown, _)) = args.name.iter().find(|(name, _)| !is_known(&scenario, name)) {
         let what = "no host and no process of the scenario is called so";
         return Err(Failure::Input(format!("--name {unknown}: {what}")));

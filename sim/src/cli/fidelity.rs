@@ -24,9 +24,9 @@ pub struct FidelityArgs {
     /// Only this case; may be given several times.
     #[arg(long, value_name = "NAME")]
     pub case: Vec<String>,
-    /// Seeds of each case.
-    #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u64).range(1..=10_000))]
-    pub seeds: u64,
+    /// Seeds `A..B` of each case, B excluded; at most 10,000.
+    #[arg(long, default_value = "0..50", value_parser = |text: &str| super::changes::seeds_up_to(text, 10_000))]
+    pub seeds: (u64, u64),
     /// Runs at a time; 0 is one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
@@ -83,7 +83,7 @@ pub(super) fn fidelity(args: &FidelityArgs) -> Result<Exit, Failure> {
         }
     }
     let cases = systems.values().map(BTreeMap::len).sum::<usize>();
-    let work = Work::new(cases as u64 * args.seeds, args.jobs)?;
+    let work = Work::new(cases as u64 * (args.seeds.1 - args.seeds.0), args.jobs)?;
     let mut exit = Exit::Clean;
     let passed_over = suite.skipped.len();
     for (system, cases) in &systems {
@@ -157,12 +157,12 @@ fn agreeing_percent(reports: &[CaseReport]) -> f64 {
     100.0 * agreeing as f64 / findings.count().max(1) as f64
 }
 
-/// Runs `seeds` seeds of each case, and compares. Seeds go round the measured runs of a case. Cases that Ctrl-C left without a run are
+/// Runs each case with `seeds`, and compares. Seeds go round the measured runs of a case. Cases that Ctrl-C left without a run are
 /// left out.
-fn simulated(cases: &Cases<'_>, seeds: u64, work: &Work) -> (Vec<CaseRuns>, Vec<CaseReport>) {
+fn simulated(cases: &Cases<'_>, seeds: (u64, u64), work: &Work) -> (Vec<CaseRuns>, Vec<CaseReport>) {
     let tasks: Vec<(&str, &MeasuredRun, u64)> = cases
         .iter()
-        .flat_map(|(case, runs)| (0..seeds).map(move |seed| (*case, &runs[seed as usize % runs.len()], seed)))
+        .flat_map(|(case, runs)| (seeds.0..seeds.1).map(move |seed| (*case, &runs[seed as usize % runs.len()], seed)))
         .collect();
     let told = work.map(0..tasks.len() as u64, |task| {
         let (_, run, seed) = tasks[task as usize];

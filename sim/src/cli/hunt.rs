@@ -53,7 +53,7 @@ pub struct HuntArgs {
     #[arg(long, default_value = "30s", value_name = "SPAN")]
     pub shrink: String,
     /// Keep the replay files of first failures, as found and shrunk, in this directory.
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, short, visible_alias = "output", value_name = "DIR")]
     pub out: Option<PathBuf>,
     /// Runs at a time; 0 is one per core. Results do not depend on it.
     #[arg(long, default_value_t = 0)]
@@ -64,6 +64,9 @@ pub struct HuntArgs {
     /// Changes to the scenario.
     #[command(flatten)]
     pub changes: Changes,
+    /// Settings to override.
+    #[command(flatten)]
+    pub set: super::set::SetArgs,
 }
 
 /// Campaigns begin so many seeds apart: they share none.
@@ -177,7 +180,8 @@ impl<'a> Hunter<'a> {
     /// One campaign.
     fn hunt(&self, defect: Defect, strategy: Strategy, campaign: u64) -> Result<(Hunt, Duration), Failure> {
         let word = defect.word().to_owned();
-        let mut scenario = fuzz::base(self.args.scenario.as_deref(), &[word], &self.args.changes)?;
+        let mut scenario =
+            self.args.set.apply(fuzz::base(self.args.scenario.as_deref(), &[word], &self.args.changes)?)?;
         plan::check_memory(&scenario, self.args.within, self.jobs)?;
         overshadowing(defect, &mut scenario.expect.known_breaches);
         let spec = Spec {

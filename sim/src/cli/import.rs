@@ -19,7 +19,7 @@ pub struct ImportArgs {
     /// Your own files, as `--cluster` takes them; or an experiment of another tool, such as a shell script of `tc` and `iptables`.
     pub files: Vec<String>,
     /// Where to write the scenario; standard output if not given.
-    #[arg(long, short, value_name = "FILE")]
+    #[arg(long = "out", short = 'o', visible_alias = "output", value_name = "FILE")]
     pub output: Option<PathBuf>,
     /// Files by kind, and answers to what they leave open.
     #[command(flatten)]
@@ -51,8 +51,9 @@ pub(super) fn import(args: &ImportArgs) -> Result<Exit, Failure> {
         [file] => {
             let named = args.output.as_deref().and_then(experiment::name_of);
             let name = named.unwrap_or_else(|| file.scenario_name());
-            let placed = experiment::place(&name, file, &args.cluster, &others)?;
-            return write(args, &placed.scenario, &placed.remarks);
+            let mut placed = experiment::place(&name, file, &args.cluster, &others)?;
+            let scenario = args.cluster.apply_set(placed.scenario, true, &mut placed.remarks)?;
+            return write(args, &scenario, &placed.remarks);
         }
         several => {
             let names: Vec<&str> = several.iter().map(|file| file.name.as_str()).collect();
@@ -65,6 +66,7 @@ pub(super) fn import(args: &ImportArgs) -> Result<Exit, Failure> {
         let what = "expected your own files, such as `sim import conf/*.properties conf/zoo.cfg -o mine.yaml`";
         return Err(Failure::Input(what.to_owned()));
     };
+    let scenario = args.cluster.apply_set(scenario, false, &mut remarks)?;
     remarks.extend(advice::warnings(&scenario).iter().map(|warning| format!("warning: {warning}")));
     write(args, &scenario, &remarks)
 }

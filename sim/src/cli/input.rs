@@ -10,6 +10,7 @@ use scenarios::encoding::{self, EncodingError};
 use scenarios::schedule::Schedule;
 use scenarios::{Scenario, ScenarioError};
 
+use super::set::SetArgs;
 use super::{Failure, defects};
 use crate::base;
 use crate::report::command::{command, quoted};
@@ -78,15 +79,16 @@ pub(super) fn record(path: &Path) -> Result<Record, Failure> {
 ///
 /// # Errors
 /// It cannot be read, or a replay file was given another seed.
-pub(super) fn schedule(what: &str, seed: Option<u64>) -> Result<(Scenario, Schedule, u64), Failure> {
+pub(super) fn schedule(what: &str, seed: Option<u64>, set: &SetArgs) -> Result<(Scenario, Schedule, u64), Failure> {
     if what.ends_with(".flt") {
         if seed.is_some() {
             return Err(Failure::Input("--seed: a replay file has its own schedule".to_owned()));
         }
+        set.refuse_for_replay(what)?;
         let record = record(what.as_ref())?;
         return Ok((record.scenario, record.schedule, record.seeds.faults));
     }
-    let scenario = scenario(what)?;
+    let scenario = set.apply(scenario(what)?)?;
     let seed = seed.unwrap_or_else(|| defects::first_schedule(&scenario));
     let schedule = Schedule::draw(&scenario, seed);
     Ok((scenario, schedule, seed))

@@ -36,6 +36,7 @@ pub mod report;
 mod run;
 pub mod scenarios;
 mod scripts;
+pub mod set;
 pub mod shell;
 pub mod shrink;
 mod sign_of_life;
@@ -127,7 +128,11 @@ impl From<std::io::Error> for Failure {
 pub fn main() -> ExitCode {
     let cli = Cli::parse();
     let carried_out = std::panic::catch_unwind(|| match cli.command {
-        None => run::run(&RunArgs { scenario: None, cluster: ClusterArgs::default(), flags: cli.run }),
+        None => {
+            let mut cluster = ClusterArgs::default();
+            cluster.onto.set = cli.set.set;
+            run::run(&RunArgs { scenario: None, cluster, flags: cli.run })
+        }
         Some(Command::Run(args)) => run::run(&args),
         Some(Command::Replay(args)) => replay::replay(&args),
         Some(Command::Report(args)) => report::report(&args),

@@ -15,7 +15,7 @@ use scenarios::wan_cut::{ARTICLE, LENGTHS, Variant};
 
 use self::cell::{Cell, Ended};
 use super::campaign::Work;
-use super::changes::{at_least_one, length};
+use super::changes::{length, seeds};
 use super::cluster::ClusterArgs;
 use super::{Exit, Failure, advice, output, repeat};
 use replay::story::many;
@@ -35,9 +35,9 @@ pub struct OutcomesArgs {
     /// One length of the cut only, e.g. `30s`.
     #[arg(long, value_name = "SPAN")]
     pub cut: Option<String>,
-    /// Seeds of each cell.
-    #[arg(long, default_value_t = 21, value_parser = at_least_one)]
-    pub seeds: u64,
+    /// Seeds `A..B` of each cell, B excluded.
+    #[arg(long, default_value = "0..21", value_parser = seeds)]
+    pub seeds: (u64, u64),
     /// Runs at a time; 0 is one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
@@ -80,15 +80,16 @@ pub(super) fn outcomes(args: &OutcomesArgs) -> Result<Exit, Failure> {
     }
     advice::tell(&base, &mut out)?;
     out.flush()?;
-    let runs = rows.iter().map(|(_, scenarios)| scenarios.len() as u64).sum::<u64>().saturating_mul(args.seeds);
+    let count = args.seeds.1 - args.seeds.0;
+    let runs = rows.iter().map(|(_, scenarios)| scenarios.len() as u64).sum::<u64>().saturating_mul(count);
     let work = Work::new(runs, args.jobs)?;
     let cells = |scenarios: Vec<Scenario>| scenarios.into_iter().map(|one| cell(&work, one, args.seeds)).collect();
     let table: Vec<Row> = rows.into_iter().map(|(variant, scenarios)| (variant, cells(scenarios))).collect();
     let interrupted = work.end();
-    print(&mut out, &lengths, &table, args.seeds)?;
+    print(&mut out, &lengths, &table, count)?;
     broken(&mut out, &lengths, &table, &chosen.words)?;
     let exit = interrupted.unwrap_or(Exit::Clean);
-    let page = || page::html(&base.name, &lengths, &table, args.seeds);
+    let page = || page::html(&base.name, &lengths, &table, count);
     Ok(exit.despite(output::page(args.page.as_deref(), page).err()))
 }
 
@@ -112,10 +113,12 @@ fn fitting(word: Option<&str>, base: &Scenario, lengths: &[Span]) -> Result<Vec<
 }
 
 /// Runs a scenario with each seed.
-fn cell(work: &Work, scenario: Scenario, seeds: u64) -> Cell {
+fn cell(work: &Work, scenario: Scenario, seeds: (u64, u64)) -> Cell {
     let scenario = Arc::new(scenario);
     let mut cell = Cell::default();
-    work.map(0..seeds, |seed| Ended::of(&scenario, seed)).into_iter().for_each(|(seed, ended)| cell.add(seed, ended));
+    work.map(seeds.0..seeds.1, |seed| Ended::of(&scenario, seed))
+        .into_iter()
+        .for_each(|(seed, ended)| cell.add(seed, ended));
     cell
 }
 

@@ -11,6 +11,7 @@ use scenarios::units::{expected_span, show_span};
 use scenarios::{Scenario, ScenarioError, Seeds};
 
 use super::changes::{Changes, length};
+use super::set::SetArgs;
 use super::{Failure, defects, input};
 use crate::fuzz::memory;
 pub(super) use crate::plan::Plan;
@@ -19,8 +20,9 @@ pub(super) use crate::plan::Plan;
 ///
 /// # Errors
 /// There is none, or a replay file was given a seed.
-pub(super) fn named(named: &str, seed: Option<u64>) -> Result<Plan, Failure> {
+pub(super) fn named(named: &str, seed: Option<u64>, set: &SetArgs) -> Result<Plan, Failure> {
     if is_replay(named) {
+        set.refuse_for_replay(named)?;
         let record = input::record(Path::new(named))?;
         if seed.is_some_and(|seed| seed != record.seeds.faults) {
             return Err(Failure::Input(format!(
@@ -30,7 +32,7 @@ pub(super) fn named(named: &str, seed: Option<u64>) -> Result<Plan, Failure> {
         }
         return Ok(Plan { scenario: Arc::new(record.scenario), seeds: record.seeds, schedule: record.schedule });
     }
-    let scenario = input::scenario(named)?;
+    let scenario = set.apply(input::scenario(named)?)?;
     check_memory(&scenario, 1, 1)?;
     let seed = seed.unwrap_or_else(|| defects::first_seed(&scenario));
     Ok(Plan::new(scenario, Seeds::from(seed)))

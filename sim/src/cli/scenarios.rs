@@ -3,10 +3,12 @@
 use std::io::Write;
 use std::path::PathBuf;
 
-use clap::Subcommand;
+use clap::{Args, Subcommand};
 
 use super::args::Format;
+use super::cluster::ClusterArgs;
 use super::import::{self, ImportArgs};
+use super::set::SetArgs;
 use super::{Exit, Failure, input, output};
 use crate::report::text;
 
@@ -19,7 +21,12 @@ pub enum ScenariosCommand {
     Show {
         /// Its name.
         name: String,
+        /// Settings to override.
+        #[command(flatten)]
+        set: SetArgs,
     },
+    /// List the keys of `--set` and `--vary`, with their effective values in a scenario or in your own cluster.
+    Settings(Box<SettingsArgs>),
     /// Print the JSON Schema of scenario files, with which editors complete and check them.
     Schema,
     /// The same as `sim import`.
@@ -30,6 +37,16 @@ pub enum ScenariosCommand {
         #[arg(required = true, value_name = "FILE")]
         files: Vec<PathBuf>,
     },
+}
+
+/// Arguments of `sim scenarios settings`.
+#[derive(Debug, Args)]
+pub struct SettingsArgs {
+    /// A built-in scenario or a scenario file. Default: `stretch-cluster`.
+    pub scenario: Option<String>,
+    /// Or an operator's own files.
+    #[command(flatten)]
+    pub cluster: ClusterArgs,
 }
 
 /// Lists, prints or checks scenarios.
@@ -48,7 +65,12 @@ pub(super) fn scenarios(command: &ScenariosCommand) -> Result<Exit, Failure> {
                 writeln!(out, "{:<width$}  {}", scenario.name, first_sentence(&scenario.description))?;
             }
         }
-        ScenariosCommand::Show { name } => write!(out, "{}", input::scenario(name)?.to_yaml())?,
+        ScenariosCommand::Show { name, set } => write!(out, "{}", set.apply(input::scenario(name)?)?.to_yaml())?,
+        ScenariosCommand::Settings(args) => {
+            let chosen = args.cluster.choose(args.scenario.as_deref(), "stretch-cluster")?;
+            chosen.remarks.iter().for_each(output::say);
+            chosen.scenario.setting_values().iter().try_for_each(|(key, value)| writeln!(out, "{key}={value}"))?;
+        }
         ScenariosCommand::Schema => writeln!(out, "{:#}", scenarios::schema::schema())?,
         ScenariosCommand::Import(args) => return import::import(args),
         ScenariosCommand::Check { files } => return check(files, &mut out),

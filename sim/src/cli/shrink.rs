@@ -49,7 +49,7 @@ pub struct ShrinkArgs {
     #[arg(long)]
     pub same_signature: bool,
     /// Where to write the replay file; the scenario file goes beside it as `*.yaml`. Default: `*.min.flt` beside the file given.
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, short, visible_alias = "output", value_name = "FILE")]
     pub out: Option<PathBuf>,
     /// How long it may take. If that cuts it off, the result depends on the machine, and the output says so.
     #[arg(long, value_name = "SPAN", default_value = "60s", default_value_if("runs", ArgPredicate::IsPresent, None))]
@@ -66,6 +66,9 @@ pub struct ShrinkArgs {
     /// Changes to the scenario.
     #[command(flatten)]
     pub changes: Changes,
+    /// Settings to override.
+    #[command(flatten)]
+    pub set: super::set::SetArgs,
 }
 
 /// What runs the candidates. A panic is an outcome like any other, and is shrunk like any other.
@@ -148,7 +151,7 @@ struct Given {
 impl Given {
     fn read(args: &ShrinkArgs) -> Result<Self, Failure> {
         if let Some(name) = &args.scenario {
-            let mut scenario = input::scenario(name)?;
+            let mut scenario = args.set.apply(input::scenario(name)?)?;
             plan::change(&mut scenario, &args.changes)?;
             let seed = args.seed.unwrap_or_default();
             let seeds = Seeds { start_up: args.start_up_seed.unwrap_or(seed), faults: seed };
@@ -162,6 +165,7 @@ impl Given {
             });
         }
         let file = args.file.as_deref().ok_or_else(|| Failure::Input("no replay file is given".to_owned()))?;
+        args.set.refuse_for_replay(file.display())?;
         if args.changes.is_any() {
             let what = "--duration, --topics, --partitions, --rate change a scenario, not a record";
             return Err(Failure::Input(format!("{}: {what}", file.display())));

@@ -23,7 +23,7 @@ pub struct PlanCommand {
     #[arg(long, value_name = "NAME", conflicts_with = "out")]
     pub host: Option<String>,
     /// Write the scripts into this folder, as `HOST.sh`; a workflow of Chaos Mesh as `workflow.yaml`.
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, short, visible_alias = "output", value_name = "DIR")]
     pub out: Option<PathBuf>,
     /// How to print.
     #[arg(long, value_enum, default_value_t = Format::Text)]

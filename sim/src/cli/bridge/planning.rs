@@ -25,6 +25,9 @@ pub struct PlanArgs {
     /// The seed that draws the schedule, as with `sim run`. A replay file has its own.
     #[arg(long)]
     pub seed: Option<u64>,
+    /// Settings to override.
+    #[command(flatten)]
+    pub set: crate::cli::set::SetArgs,
 }
 
 /// What is to be done, and the hosts that there are.
@@ -43,7 +46,7 @@ impl PlanArgs {
     pub(super) fn read(&self) -> Result<Given, Failure> {
         // What is quick to read comes first: who has forgotten a host does not wait for the seed that shows a defect.
         let inventory = inventory(&self.inventory)?;
-        let (scenario, schedule, seed) = input::schedule(&self.what, self.seed)?;
+        let (scenario, schedule, seed) = input::schedule(&self.what, self.seed, &self.set)?;
         Ok(Given { scenario, schedule, seed, inventory })
     }
 

@@ -57,7 +57,7 @@ pub struct FuzzArgs {
 #[derive(Clone, Debug, Args)]
 pub struct Outputs {
     /// Keep results and replay files here, and continue where an earlier campaign with the same options ended.
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, short, visible_alias = "output", value_name = "DIR")]
     pub out: Option<PathBuf>,
     /// Write a JUnit report.
     #[arg(long, value_name = "FILE")]

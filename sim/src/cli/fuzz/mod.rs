@@ -73,7 +73,9 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
 /// What the flags mean.
 fn spec(args: &FuzzArgs) -> Result<Spec, Failure> {
     let own_files = args.cluster.is_given();
-    let scenario = if own_files {
+    let scenario = if args.scenario.is_none() && !args.cluster.has_files() {
+        args.cluster.apply_to_default(base(None, &args.defect, &args.changes)?)?
+    } else if own_files {
         let chosen = args.cluster.choose(args.scenario.as_deref(), DEFAULT_SCENARIO)?;
         chosen.remarks.iter().for_each(output::say);
         changed(chosen.scenario, &args.defect, &args.changes)?
@@ -98,7 +100,7 @@ fn spec(args: &FuzzArgs) -> Result<Spec, Failure> {
         name: scenario.name.clone(),
         scenario: scenario.to_yaml(),
         profile,
-        // Whoever brings a cluster asks about that one.
+        // A generated configuration would discard the given cluster or settings.
         configuration: if args.keep_configuration || own_files { Configuration::Kept } else { Configuration::Drawn },
         strategy: args.strategy.into(),
         from,

@@ -1,0 +1,44 @@
+//! Settings in which several scenarios differ.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::layout::KNOWN_BUGS;
+use super::options;
+use crate::scenario::Scenario;
+
+/// A setting that does not have the same value in all scenarios.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Difference {
+    /// Key, as in [`Scenario::setting_values`].
+    pub key: String,
+    /// Value in each scenario; `None` where the scenario has no such setting or leaves it unset.
+    pub values: Vec<Option<String>>,
+}
+
+/// Returns every setting that differs between `scenarios`, ordered by key.
+///
+/// An option of a process that only some scenarios have, such as a ZooKeeper server, is omitted while it has its default:
+/// `mode` and the layout already show that difference. Of `known.bugs`, only the bugs that are not common to all are listed.
+pub fn differences(scenarios: &[&Scenario]) -> Vec<Difference> {
+    let all: Vec<BTreeMap<String, String>> = scenarios.iter().map(|scenario| scenario.setting_values()).collect();
+    let keys: BTreeSet<&String> = all.iter().flat_map(BTreeMap::keys).collect();
+    let difference = |key: &String| {
+        let mut values: Vec<Option<String>> = all.iter().map(|values| values.get(key).cloned()).collect();
+        if values.contains(&None) && values.iter().flatten().all(|value| options::is_default(key, value)) {
+            return None;
+        }
+        if key.ends_with(KNOWN_BUGS) {
+            values = without_common_items(&values);
+        }
+        let values: Vec<_> = values.into_iter().map(|value| value.filter(|value| !value.is_empty())).collect();
+        values.iter().any(|value| *value != values[0]).then(|| Difference { key: key.clone(), values })
+    };
+    keys.into_iter().filter_map(difference).collect()
+}
+
+fn without_common_items(lists: &[Option<String>]) -> Vec<Option<String>> {
+    let lists: Vec<Vec<&str>> = lists.iter().map(|list| list.iter().flat_map(|it| it.split(", ")).collect()).collect();
+    let is_common = |item: &str| lists.iter().all(|list| list.contains(&item));
+    let own = |list: &Vec<&str>| list.iter().copied().filter(|item| !is_common(item)).collect::<Vec<_>>().join(", ");
+    lists.iter().map(own).map(Some).collect()
+}

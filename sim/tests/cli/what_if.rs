@@ -1,0 +1,124 @@
+//! Overriding settings (`--set`), site failures (`--cut`), and flags that all commands share.
+
+use clap::CommandFactory;
+use sim::cli::args::Cli;
+
+use super::{errors, folder, sim, text};
+
+/// Runs a command line whose words contain no spaces. Returns the exit status, and standard output followed by standard error.
+pub(super) fn typed(line: &str) -> (Option<i32>, String) {
+    let output = sim(folder().path(), &line.split_whitespace().collect::<Vec<_>>());
+    (output.status.code(), text(&output) + &errors(&output))
+}
+
+pub(super) fn assert_contains(printed: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(printed.contains(part), "`{part}` is missing in:\n{printed}");
+    }
+}
+
+const SMALL: &str = "--topics 1 --partitions 2 --rate 10";
+const FILES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/library/stretch-cluster");
+
+#[test]
+fn set_changes_a_run_and_is_repeated_in_follow_up_commands() {
+    let (status, printed) = typed(&format!("run acks-1-loss {SMALL} --set linger.ms=7 --wan 20ms"));
+    assert_eq!(status, Some(1), "{printed}");
+    assert_contains(&printed, &["linger.ms=7 (was 0)", "wan=20ms (was 15ms)", "acks-1-loss --wan 20ms --set"]);
+    assert_contains(&printed.replace('\'', ""), &["--set linger.ms=7"]);
+    let (status, printed) = typed(&format!("run acks-1-loss {SMALL} --set acks=all"));
+    assert_eq!(status, Some(0), "acks=all must prevent the loss: {printed}");
+}
+
+#[test]
+fn every_command_that_takes_a_scenario_applies_set() {
+    for command in [
+        "--seed 1",
+        "run three-zones",
+        "survey three-zones",
+        "report three-zones",
+        "explain three-zones",
+        "diff three-zones",
+        "shrink --scenario three-zones --seed 0",
+        "fuzz",
+        "fuzz --scenario three-zones",
+        "outcomes",
+        "dr",
+        "export --to shell three-zones",
+        "scenarios show three-zones",
+        "scenarios settings",
+        "defects hunt no-min-isr",
+    ] {
+        let (status, printed) = typed(&format!("{command} --set min.insync.replica=1"));
+        assert_eq!(status, Some(2), "{command}: {printed}");
+        assert_contains(&printed, &["--set min.insync.replica=1", "did you mean `min.insync.replicas`?"]);
+    }
+}
+
+#[test]
+fn set_applies_to_imported_files() {
+    let imported = sim(folder().path(), &["import", FILES, "--set", "min.insync.replicas=2"]);
+    assert_contains(&text(&imported), &["# changed: min.insync.replicas=2 (was 3)", "min.insync.replicas: 2"]);
+}
+
+#[test]
+fn import_flags_also_change_a_scenario() {
+    let (_, printed) = typed("scenarios settings three-zones --kafka-version 3.9.1 --wan 3ms --replication-factor 2");
+    // The release brings its defaults: `linger.ms` has been 5 only since 4.0.
+    assert_contains(
+        &printed,
+        &["\nkafka.version=3.9.1\n", "\nlinger.ms=0\n", "\nwan=3ms\n", "\nreplication.factor=2\n"],
+    );
+    let (status, printed) = typed("run three-zones --replication-factor 4");
+    assert_eq!(status, Some(2));
+    assert_contains(&printed, &["--replication-factor", "4 replicas need 4 brokers"]);
+}
+
+#[test]
+fn an_experiment_takes_variables_and_settings() {
+    let folder = folder();
+    std::fs::write(folder.path().join("drill.sh"), "tc qdisc add dev eth0 root netem delay $rate\nsleep 5\n").unwrap();
+    let imported = sim(folder.path(), &["import", "drill.sh", "--set", "rate=70ms", "--set", "producer.acks=1"]);
+    assert_contains(&(text(&imported) + &errors(&imported)), &["delay: 70ms", "acks: 1", "records_per_second: 200"]);
+}
+
+#[test]
+fn one_flag_fails_a_zone_in_each_way() {
+    for (flags, fault) in [
+        ("--cut forever --cut-site zone-b", "permanent: wan: cut zone-b <-> zone-a+zone-c"),
+        ("--cut 5s --cut-site zone-b --cut-peer zone-c", "cut zone-b <-> zone-c"),
+        ("--cut 5s --cut-site zone-b --cut-kind one-way", "zone-b -> zone-a+zone-c"),
+        ("--cut 5s --cut-site zone-b --cut-kind slow", "500ms"),
+        ("--cut forever --cut-site zone-b --cut-kind power-loss", "kafka2.b"),
+    ] {
+        let (status, printed) = typed(&format!("run three-zones {SMALL} {flags}"));
+        assert_eq!(status, Some(0), "{flags}: {printed}");
+        let schedule: Vec<&str> = printed.lines().filter(|line| line.contains(" at +10.000")).collect();
+        assert_contains(&schedule.join("\n"), &[fault]);
+    }
+}
+
+#[test]
+fn shared_flags_are_spelled_alike_in_all_commands() {
+    fn check(command: &clap::Command) {
+        for flag in command.get_arguments() {
+            let place = format!("{} --{}", command.get_name(), flag.get_long().unwrap_or_default());
+            match flag.get_long() {
+                Some("out" | "output") => {
+                    let spelling = (flag.get_short(), flag.get_long(), flag.get_all_aliases());
+                    assert_eq!(spelling, (Some('o'), Some("out"), Some(vec!["output"])), "{place}");
+                }
+                Some("seeds") => {
+                    assert!(flag.get_default_values().iter().all(|it| it.to_string_lossy().contains("..")), "{place}");
+                }
+                Some("seed" | "format" | "jobs" | "page") if command.get_name() != "import" => {
+                    let misplaced = [Some("Experiments of other tools"), Some("Your own cluster")];
+                    assert!(!misplaced.contains(&flag.get_help_heading()), "{place}");
+                }
+                _ => {}
+            }
+        }
+        command.get_subcommands().for_each(check);
+    }
+    check(&Cli::command());
+}
