@@ -1,10 +1,13 @@
 //! What disasters cost, measured on simulated clusters.
 
 use models::time::Span;
+use scenarios::schedule::Schedule;
 use sim::dr::disaster::{Disaster, Operator};
 use sim::dr::figures::{Figures, WayBack};
 use sim::dr::measure;
 use sim::dr::strategy::Strategy;
+use sim::report::answer::Answer;
+use sim::run::Run;
 
 fn after(strategy: Strategy, disaster: Disaster) -> Figures {
     let figures = measure(&strategy.scenario(), strategy, &[disaster], &Operator::default(), 1);
@@ -31,6 +34,26 @@ fn a_lost_site_costs_what_its_strategy_is_known_for() {
     // Positions are up to two minutes old: measured 25 to 90 s of records.
     assert!((20 * 50..=120 * 50).contains(&passive.again), "{passive:?}");
     assert!(seconds(&backup) > seconds(&passive) && backup.rpo <= operator.backup_every, "{backup:?}");
+}
+
+#[test]
+fn dr_and_run_agree_on_the_outage_of_a_failover() {
+    // The scenario's own schedule: the operator acts 5 minutes after the power loss.
+    let scenario = Strategy::ActivePassive.scenario();
+    let (_, answer) = Answer::of_run(Run::new(scenario.clone(), 1, &Schedule::draw(&scenario, 1)));
+    let exactly = |seconds| (Span::from_secs(seconds), Span::from_secs(seconds));
+    let operator = Operator { detect: exactly(0), decide: exactly(300), returns: exactly(30), ..Operator::default() };
+    let figures = measure(&scenario, Strategy::ActivePassive, &[Disaster::SiteLost], &operator, 1).unwrap()[0];
+    let outage = answer.impact.write_outage();
+    assert!(outage > Span::from_secs(330), "{outage:?}");
+    assert_eq!((figures.rto, figures.write_outage), (Some(outage), outage));
+}
+
+#[test]
+fn a_short_rto_does_not_hide_the_producers_of_an_isolated_site() {
+    let figures = after(Strategy::Stretch, Disaster::Cut(Span::from_secs(120)));
+    assert!(figures.rto.is_some_and(|rto| rto < Span::from_secs(40)), "{figures:?}");
+    assert!(figures.write_outage >= Span::from_secs(119), "{figures:?}");
 }
 
 #[test]

@@ -181,6 +181,7 @@ fn json_lines(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
                 "seed": seed,
                 "rto_ns": figures.rto,
                 "rpo_ns": figures.rpo,
+                "write_outage_ns": figures.write_outage,
                 "lost": figures.lost,
                 "stranded": figures.stranded,
                 "again": figures.again,
@@ -208,7 +209,7 @@ fn csv(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
     writeln!(
         out,
         "strategy,disaster,seed,rto_ms,rpo_ms,lost,stranded,again,skipped,between_sites,copies,apart,\
-         back_copied_ms,back_rto_ms,back_left,back_duplicates,back_reordered,back_again"
+         back_copied_ms,back_rto_ms,back_left,back_duplicates,back_reordered,back_again,write_outage_ms"
     )?;
     for Cell { strategy, disaster, figures } in cells {
         for (seed, f) in figures {
@@ -217,7 +218,7 @@ fn csv(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
             let (strategy, disaster, rpo) = (strategy.word(), disaster.word(), f.rpo.as_ms());
             writeln!(
                 out,
-                "{strategy},{disaster},{seed},{rto},{rpo},{},{},{},{},{},{},{},{}",
+                "{strategy},{disaster},{seed},{rto},{rpo},{},{},{},{},{},{},{},{},{}",
                 f.lost,
                 f.stranded,
                 f.again,
@@ -225,7 +226,8 @@ fn csv(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
                 f.between_sites,
                 f.copies,
                 f.apart,
-                back_as_values(f.back)
+                back_as_values(f.back),
+                f.write_outage.as_ms()
             )?;
         }
     }

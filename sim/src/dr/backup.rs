@@ -11,15 +11,16 @@ use super::witness::Witness;
 /// Bytes a second from the object store into a new cluster.
 const RESTORES_PER_SECOND: u64 = 100_000_000;
 
-/// What the disaster costs whoever has one cluster and its backups.
+/// Returns the results for one cluster with backups. `alive` holds those of the simulated cluster, which apply unless the
+/// disaster calls for a restore.
 pub(super) fn figures(
+    alive: Figures,
     witness: &Witness,
     service: &Service,
     course: &Course,
     operator: &Operator,
     seed: u64,
 ) -> Figures {
-    let alive = witness.figures(course);
     let restores = course.disaster.takes_the_site() || course.disaster == Disaster::Emptied;
     let size = u64::from(service.scenario.workload.record_size);
     if !restores {
@@ -34,8 +35,10 @@ pub(super) fn figures(
     let provision = Operator::draw(seed, 3, operator.provision);
     let names = Operator::draw(seed, 4, operator.names);
     let back = course.disaster == Disaster::SiteLost;
+    let rto = operator.reacts_after(seed) + provision + replay + names;
     Figures {
-        rto: Some(operator.reacts_after(seed) + provision + replay + names),
+        rto: Some(rto),
+        write_outage: rto,
         rpo: missing,
         lost: if back { 0 } else { gone },
         stranded: if back { gone } else { 0 },

@@ -1,71 +1,71 @@
-//! What a disaster came to, and how many runs add up.
+//! Results of a disaster, and their spread over runs.
 
 use models::time::Span;
 
-/// One disaster.
+/// Results of one disaster.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Figures {
-    /// Recovery time: from the disaster until every partition takes writes again and goes on doing so. `None` if some did not as long
-    /// as the run lasted.
+    /// RTO: time from the disaster until every partition accepts writes from some producer and keeps doing so. `None` if a
+    /// partition had not recovered when the run ended.
     pub rto: Option<Span>,
-    /// Recovery point: how long before the disaster the oldest record was acknowledged that is missing where the service goes on.
+    /// RPO: age, at the disaster, of the oldest acknowledged record that is missing where service continues.
     pub rpo: Span,
-    /// Records that were acknowledged and are gone.
+    /// Write outage of the worst producer, as `sim run` reports it ([`replay::impact::Impact::write_outage`]).
+    pub write_outage: Span,
+    /// Acknowledged records that are lost.
     pub lost: u64,
-    /// Records that were acknowledged and are only where nobody can read them now.
+    /// Acknowledged records that exist only in the unreachable site.
     pub stranded: u64,
-    /// Records that consumers got again after the disaster.
+    /// Duplicates that consumers read after the disaster.
     pub again: u64,
-    /// Records that are there, and that no consumer got.
+    /// Surviving records that no consumer read.
     pub skipped: u64,
-    /// Records that are in some of the clusters and not in all when the lost site is back, or at the end if nobody goes home: what has to
-    /// be copied.
+    /// Records to reconcile: those in some but not all clusters when the lost site returns, or at the end of a run without
+    /// failback.
     pub apart: u64,
-    /// How everything came to stand as before.
+    /// Results of the failback, if there was one.
     pub back: Option<WayBack>,
-    /// What a mirror was behind at the end of a cut: the recovery point if the site had been lost then.
+    /// Replication lag at the end of a network partition, in records and time: the RPO had the site been lost then.
     pub behind: Option<(u64, Span)>,
-    /// Bytes that went from site to site in an hour, at the run's mean pace.
+    /// Mean cross-site traffic in bytes per hour.
     pub between_sites: u64,
-    /// How many copies of a record are kept.
+    /// Copies kept of each record.
     pub copies: u64,
 }
 
-/// What it takes to stand as before, when a lost site is back: mirrors copy what was written meanwhile, and clients who had been elsewhere
-/// are moved home by plan.
+/// Results of the failback: after the lost site returns, mirrors copy what was written meanwhile and clients move back.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct WayBack {
-    /// From when mirrors could begin until the last record had come that one cluster had written while the other was away; `None` if none
-    /// came.
+    /// Time from when mirrors could start until the last record written during the outage had arrived; `None` if none did.
     pub copied: Option<Span>,
-    /// Recovery time of the planned step: from its beginning until every partition takes writes again. `None` if nobody moves, or some
-    /// partition did not take any as long as the run lasted.
+    /// Time from the start of the planned move until every partition accepts writes again. `None` if no client moves, or if a
+    /// partition had not recovered when the run ended.
     pub rto: Option<Span>,
-    /// Records that are still in some of the clusters only.
+    /// Records that are still in only some of the clusters.
     pub left: u64,
-    /// Records that mirrors brought where they were already.
+    /// Records that mirrors copied to a cluster that already had them.
     pub duplicates: u64,
-    /// Records that came behind younger ones of their partition.
+    /// Records that arrived after newer ones of their partition.
     pub reordered: u64,
-    /// Records that consumers got again once they were moved.
+    /// Duplicates that consumers read after the move.
     pub again: u64,
 }
 
-/// The spread of a figure over runs, each by itself.
+/// Spread of one metric over runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Spread<T> {
-    /// The least.
+    /// Minimum.
     pub min: T,
-    /// That in the middle; of two the greater.
+    /// Median; the greater of the two middle values if their number is even.
     pub median: T,
-    /// Not exceeded by 99 of 100.
+    /// 99th percentile.
     pub p99: T,
-    /// The greatest.
+    /// Maximum.
     pub max: T,
 }
 
 impl<T: Copy + Ord> Spread<T> {
-    /// Of all values; `None` if there are none.
+    /// Computes the spread of the values; `None` if there are none.
     pub fn of(values: impl IntoIterator<Item = T>) -> Option<Self> {
         let mut values: Vec<T> = values.into_iter().collect();
         values.sort_unstable();
@@ -75,7 +75,7 @@ impl<T: Copy + Ord> Spread<T> {
     }
 }
 
-/// A recovery time that can be compared: never is the longest.
+/// Returns the RTO, with [`Span::MAX`] for a run that never recovered.
 pub fn rto_or_never(figures: &Figures) -> Span {
     figures.rto.unwrap_or(Span::MAX)
 }

@@ -1,18 +1,22 @@
-//! Disaster recovery in seconds and records: what a disaster costs under each strategy, and what the way back takes.
+//! Disaster recovery: RTO, RPO, lost records and failback of each strategy.
 //!
-//! [`strategy`] says which scenario stands for which strategy, [`disaster`] what may come over it, [`course`] what happens then, and when;
-//! [`witness`] looks at the run, and [`figures`] says what it came to.
+//! [`strategy`] maps strategies to scenarios, [`disaster`] lists the disasters, and `course` schedules one with the
+//! operator's response. `recovery` derives the RTO from the run's impact, `witness` follows records across clusters, and
+//! [`figures`] holds the results.
 
 mod backup;
 mod course;
 pub mod disaster;
 pub mod figures;
+mod recovery;
 pub mod strategy;
 mod witness;
 
 use std::ops::ControlFlow;
 
+use models::observation::Observed;
 use models::time::{Instant, Span};
+use replay::impact::Recorder;
 use scenarios::Scenario;
 use scenarios::schedule::Schedule;
 
@@ -21,13 +25,14 @@ use self::disaster::{Disaster, Operator};
 use self::figures::Figures;
 use self::strategy::Strategy;
 use self::witness::Witness;
+use crate::kernel::Observer;
 use crate::run::Run;
 
-/// Lets each of these disasters come over a scenario, and measures what it costs. With a seed all begin alike, and so that is simulated
-/// once.
+/// Runs a scenario through each of the disasters and returns the results in the same order. The time before the disaster is
+/// simulated once for all of them.
 ///
 /// # Errors
-/// The scenario is not one for this strategy; the text says what it would need.
+/// The scenario does not support this strategy; the text says what it lacks.
 pub fn measure(
     scenario: &Scenario,
     strategy: Strategy,
@@ -36,24 +41,40 @@ pub fn measure(
     seed: u64,
 ) -> Result<Vec<Figures>, String> {
     let service = Service::new(scenario, strategy)?;
-    // Who has backups has one cluster; the way back needs mirrors that nobody runs before.
+    // The backup strategy has one cluster, and the mirrors added for failback keep no copies before it.
     let copies = strategy.copies(if strategy == Strategy::Backup { &service.scenario } else { scenario });
     let go_on = &mut |_| ControlFlow::Continue(());
-    let mut so_far = Witness::new(&service);
+    let mut so_far = Observers { witness: Witness::new(&service), recorder: Recorder::new(&service.scenario) };
     let mut calm = Run::new(service.scenario.clone(), seed, &Schedule::default()).without_laws();
     calm.advance_to(service.calm_until(seed), &mut so_far, go_on);
     let after = |disaster: &Disaster| {
         let course = service.course(*disaster, operator, seed);
-        let mut witness = so_far.facing(&course, &service);
+        let mut observers =
+            Observers { witness: so_far.witness.facing(&course, &service), recorder: so_far.recorder.clone() };
         let mut run = calm.with_schedule(&course.schedule);
-        run.advance_to(course.ends, &mut witness, &mut |_| ControlFlow::Continue(()));
+        run.advance_to(course.ends, &mut observers, &mut |_| ControlFlow::Continue(()));
+        let (end, bytes) = (run.now(), run.simulation().bytes_between_sites());
+        let finished = run.finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Break(()));
+        let Observers { witness, recorder } = observers;
+        let measured = witness.figures(&course, &recorder.finish(end, &finished.judgement, &finished.clusters), end);
         let figures = match strategy {
-            Strategy::Backup => backup::figures(&witness, &service, &course, operator, seed),
-            Strategy::ActivePassive | Strategy::DualWrite | Strategy::Stretch => witness.figures(&course),
+            Strategy::Backup => backup::figures(measured, &witness, &service, &course, operator, seed),
+            Strategy::ActivePassive | Strategy::DualWrite | Strategy::Stretch => measured,
         };
-        let ran = run.now() - Instant::ZERO;
-        let an_hour = Span::from_secs(3_600).scaled(run.simulation().bytes_between_sites(), ran.as_ns().max(1));
+        let an_hour = Span::from_secs(3_600).scaled(bytes, (end - Instant::ZERO).as_ns().max(1));
         Figures { between_sites: an_hour.as_ns(), copies, ..figures }
     };
     Ok(disasters.iter().map(after).collect())
+}
+
+struct Observers {
+    witness: Witness,
+    recorder: Recorder,
+}
+
+impl Observer for Observers {
+    fn observe(&mut self, seen: &Observed) {
+        self.witness.observe(seen);
+        self.recorder.observe(seen);
+    }
 }

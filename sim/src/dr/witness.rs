@@ -1,25 +1,23 @@
-//! Looks at a run as the users of a service would: which records were acknowledged, and which can still be read.
+//! Follows each record across clusters: whether it was acknowledged, mirrored and read, and where it survives.
+//!
+//! The [`Impact`] counts losses within one cluster. After a disaster, what matters is whether a record is present in the
+//! cluster where service continues.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use models::id::{ClusterId, Group, ProcessId, Topic, TopicPartition, ValueId};
 use models::observation::{Observation, Observed};
 use models::time::{Instant, Span};
+use replay::impact::Impact;
 use scenarios::deployment::{Process, ProcessKind};
 use scenarios::mirror::Mirror;
 
 use super::course::{Course, Service, WayHome};
 use super::disaster::Disaster;
 use super::figures::{Figures, WayBack};
+use super::recovery::Outages;
 use super::strategy::Strategy;
 use crate::kernel::Observer;
-
-/// A partition that gets no acknowledgement for so long is out of service.
-const SILENCE: Span = Span::from_secs(3);
-/// And back if it gets them again for so long.
-const SUSTAINED: Span = Span::from_secs(30);
-/// Silence of a partition that is written to seldom: so many times the pause between two records.
-const PAUSES: u64 = 5;
 
 /// Which record: whose producers wrote it, and which of theirs. What applications write to several clusters is one record.
 type Record = (ClusterId, ValueId);
@@ -80,8 +78,8 @@ pub(super) struct Witness {
     /// What each application got, and how much of it again: after the disaster, and once it was moved home.
     got: BTreeSet<(usize, Record)>,
     again: [u64; 2],
-    /// When each partition was written to; clusters that serve one after another, or together, count as one.
-    acknowledgements: BTreeMap<TopicPartition, Vec<Instant>>,
+    /// First start of each producer.
+    started: BTreeMap<ProcessId, Instant>,
     /// When the youngest record was acknowledged that each cluster has of a partition.
     youngest: BTreeMap<(ClusterId, TopicPartition), Instant>,
     /// What mirrors brought on the way back.
@@ -89,9 +87,8 @@ pub(super) struct Witness {
     reordered: u64,
     /// When the last record came that one cluster had written while the other was away.
     filled: Option<Instant>,
-    /// Pause between two records of a partition.
+    /// Time between two sends of one producer to one partition.
     pause: Span,
-    last: Instant,
 }
 
 impl Witness {
@@ -138,13 +135,12 @@ impl Witness {
             records: BTreeMap::new(),
             got: BTreeSet::new(),
             again: [0; 2],
-            acknowledgements: BTreeMap::new(),
+            started: BTreeMap::new(),
             youngest: BTreeMap::new(),
             duplicates: 0,
             reordered: 0,
             filled: None,
-            pause: workload.interval(1) * partitions,
-            last: Instant::ZERO,
+            pause: workload.interval(workload.producer_count()) * partitions,
         }
     }
 
@@ -190,10 +186,11 @@ impl Witness {
         times.filter(|at| *at < self.strikes)
     }
 
-    /// What it came to; bytes aside.
-    pub(super) fn figures(&self, course: &Course) -> Figures {
-        let rto = self.recovery_time(self.strikes);
-        let mut figures = Figures { rto, again: self.again[0], ..Figures::default() };
+    /// Returns the results of a run that ended at `end`, except for traffic and copies.
+    pub(super) fn figures(&self, course: &Course, impact: &Impact, end: Instant) -> Figures {
+        let outages = Outages::new(impact, &self.started, self.pause, end);
+        let (rto, write_outage) = (outages.recovery_time(self.strikes), impact.write_outage());
+        let mut figures = Figures { rto, write_outage, again: self.again[0], ..Figures::default() };
         let mut oldest: Option<Instant> = None;
         for fate in self.records.values() {
             let Some(acknowledged) = fate.acknowledged else { continue };
@@ -213,18 +210,18 @@ impl Witness {
         if let Disaster::Cut(length) = course.disaster {
             figures.behind = self.behind(self.strikes + length);
         }
-        figures.back = course.way_back.map(|way| self.way_back(way));
+        figures.back = course.way_back.map(|way| self.way_back(way, &outages));
         figures
     }
 
-    fn way_back(&self, way: WayHome) -> WayBack {
+    fn way_back(&self, way: WayHome, outages: &Outages) -> WayBack {
         // What was written last is still on its way when the run ends.
         let settled = way.moves.unwrap_or(way.copies);
         let is_left = |fate: &&Fate| self.is_apart(self.kept(fate) | fate.since);
         let old = self.records.values().filter(|fate| fate.acknowledged.is_some_and(|at| at < settled));
         WayBack {
             copied: self.filled.map(|filled| filled.since(way.copies)),
-            rto: way.moves.and_then(|moves| self.recovery_time(moves)),
+            rto: way.moves.and_then(|moves| outages.recovery_time(moves)),
             left: old.filter(is_left).count() as u64,
             duplicates: self.duplicates,
             reordered: self.reordered,
@@ -252,13 +249,6 @@ impl Witness {
         let missing = self.records.values().filter(waits).filter_map(|fate| fate.acknowledged).filter(|at| *at <= now);
         let (count, oldest) = missing.fold((0, now), |(count, oldest), at| (count + 1, oldest.min(at)));
         Some((count, now - oldest))
-    }
-
-    /// From a moment until the last partition is back.
-    fn recovery_time(&self, since: Instant) -> Option<Span> {
-        let silence = SILENCE.max(self.pause * PAUSES);
-        let times = self.acknowledgements.values().map(|times| back(times, since, self.last, silence));
-        times.collect::<Option<Vec<Span>>>()?.into_iter().max()
     }
 
     /// A record came to a cluster: from a producer, or through a mirror.
@@ -298,27 +288,8 @@ fn bit(ClusterId(cluster): ClusterId) -> u8 {
     1u8.checked_shl(cluster.into()).unwrap_or(0)
 }
 
-/// From `strikes` until acknowledgements come and go on coming; `None` if that is not seen before the `end`.
-fn back(times: &[Instant], strikes: Instant, end: Instant, silence: Span) -> Option<Span> {
-    let mut since = strikes;
-    let before = times.partition_point(|at| *at < strikes);
-    let mut last = before.checked_sub(1).map_or(strikes, |index| times[index]);
-    for at in &times[before..] {
-        if *at - last > silence {
-            if last >= since + SUSTAINED {
-                break;
-            }
-            since = *at;
-        }
-        last = *at;
-    }
-    let goes_on = end.since(last) <= silence || last >= since + SUSTAINED;
-    goes_on.then(|| since - strikes)
-}
-
 impl Observer for Witness {
     fn observe(&mut self, seen: &Observed) {
-        self.last = seen.at;
         let ProcessId(process) = seen.process;
         let Some(member) = self.members.get(usize::from(process)).copied() else { return };
         let cluster = member.cluster;
@@ -326,7 +297,9 @@ impl Observer for Witness {
             (Observation::SendOk { partition, value, .. }, Part::Producer) => {
                 let record = self.record(cluster, partition.topic, *value);
                 self.arrived((cluster, *partition), record, seen, false);
-                self.acknowledgements.entry(*partition).or_default().push(seen.at);
+            }
+            (Observation::Up, Part::Producer) => {
+                self.started.entry(seen.process).or_insert(seen.at);
             }
             // Workers keep notes of their own in other topics.
             (Observation::SendOk { partition, value, .. }, Part::Mirror(from))
@@ -351,18 +324,4 @@ impl Observer for Witness {
             _ => {}
         }
     }
-}
-
-#[test]
-fn a_partition_is_back_when_it_goes_on() {
-    let at = |second: u64| Instant::ZERO + Span::from_secs(second);
-    let times =
-        |ranges: &[(u64, u64)]| -> Vec<Instant> { ranges.iter().flat_map(|(from, to)| *from..*to).map(at).collect() };
-    let back = |ranges: &[(u64, u64)]| back(&times(ranges), at(60), at(200), SILENCE).map(|span| span.as_ms() / 1_000);
-    assert_eq!(back(&[(0, 200)]), Some(0), "nothing happened");
-    assert_eq!(back(&[(0, 60), (90, 200)]), Some(30));
-    assert_eq!(back(&[(0, 60), (70, 80), (90, 200)]), Some(30), "ten seconds are no recovery");
-    assert_eq!(back(&[(0, 60), (70, 120), (150, 200)]), Some(10), "what comes later is another story");
-    assert_eq!(back(&[(0, 60)]), None);
-    assert_eq!(back(&[(0, 60), (190, 195)]), None);
 }

@@ -25,6 +25,7 @@ pub(super) fn html(cells: &[Cell], seeds: u64) -> String {
     let parts = [
         times("RTO: time until every partition accepts writes again", |_, one| Some(rto_or_never(one))),
         times("RPO: age of the oldest missing acknowledged record", |_, one| Some(one.rpo)),
+        times("Longest write outage of any producer", |_, one| Some(one.write_outage)),
         counts("Acknowledged records lost", |_, one| Some(one.lost)),
         counts("Duplicates read by consumers", |_, one| Some(one.again)),
         counts("Records skipped by consumers", |_, one| Some(one.skipped)),

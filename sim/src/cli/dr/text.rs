@@ -12,19 +12,23 @@ use crate::dr::strategy::Strategy;
 /// Prints all tables, for `seeds` runs per row.
 pub(super) fn write(out: &mut impl Write, cells: &[Cell], seeds: u64) -> io::Result<()> {
     writeln!(out, "Disaster recovery, {} per row: median (worst)\n", many(seeds, "seed"))?;
-    writeln!(out, "| strategy | disaster | RTO | RPO | lost | stranded | duplicates | skipped | to reconcile |")?;
-    writeln!(out, "|---|---|---|---|---|---|---|---|---|")?;
+    writeln!(
+        out,
+        "| strategy | disaster | RTO | RPO | longest write outage | lost | stranded | duplicates | skipped | to reconcile |"
+    )?;
+    writeln!(out, "|---|---|---|---|---|---|---|---|---|---|")?;
     for Cell { strategy, disaster, figures } in cells.iter().filter(|cell| !cell.figures.is_empty()) {
         let figures = || figures.iter().map(|(_, figures)| figures);
         let spans = |of: fn(&Figures) -> Span| spread(figures().map(of), duration);
         let counts = |of: fn(&Figures) -> u64| spread(figures().map(of), grouped);
         writeln!(
             out,
-            "| {} | {} | {} | {} | {} | {} | {} | {} | {} |",
+            "| {} | {} | {} | {} | {} | {} | {} | {} | {} | {} |",
             strategy.word(),
             disaster.word(),
             spans(rto_or_never),
             spans(|figures| figures.rpo),
+            spans(|figures| figures.write_outage),
             counts(|figures| figures.lost),
             counts(|figures| figures.stranded),
             counts(|figures| figures.again),
@@ -40,6 +44,7 @@ pub(super) fn write(out: &mut impl Write, cells: &[Cell], seeds: u64) -> io::Res
 
 const DEFINITIONS: &str = "RTO: time until every partition accepts writes again from some producer.\n\
                            RPO: age of the oldest acknowledged record that is missing where service continues.\n\
+                           Longest write outage: that of the worst producer, as in `sim run`; it includes producers in the affected site.\n\
                            The last five columns count records.";
 
 /// States how likely another run is to be worse: of n + 1 independent runs, each is equally likely to be the worst.
