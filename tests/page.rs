@@ -8,6 +8,7 @@ use scenarios::schedule::Planned;
 use scenarios::{Scenario, Seeds};
 use sim::page::export::OpenMetrics;
 use sim::page::{self, Collector, Page};
+use sim::report::answer::Status;
 
 use crate::{scenario, watch};
 
@@ -71,6 +72,45 @@ fn two_and_a_half_sites() -> Scenario {
     scenario.faults.truncate(1);
     scenario.phases.faults = Span::from_secs(100);
     scenario
+}
+
+#[test]
+fn producers_that_reach_only_their_own_side_are_not_drawn_as_healthy() {
+    let scenario = two_and_a_half_sites();
+    let mut collector = Collector::new(&scenario, &scenario.deployment(), Seeds::from(0));
+    let finished = watch(&scenario, 0, |seen| sim::kernel::Observer::observe(&mut collector, seen));
+    let page = collector.finish(&finished);
+    let state_at = |process: &str, at: f64| {
+        let lane = page.lanes.iter().find(|lane| lane.name == process).unwrap();
+        let found = lane.states.iter().find(|one| one.from <= at && at < one.to).unwrap();
+        (found.state, found.more.as_str())
+    };
+    for producer in ["producer-dc1-1", "producer-dc2-1"] {
+        assert_eq!(state_at(producer, 5.0), ("up", ""));
+        assert_eq!(state_at(producer, 30.0), ("unavailable", "cannot write to 8 of 8 partitions"));
+        // The ISRs have shrunk by now, so each side accepts writes for the partitions that it leads.
+        assert_eq!(state_at(producer, 80.0), ("degraded", "cannot write to 4 of 8 partitions"));
+        assert_eq!(state_at(producer, page.to - 1.0), ("up", ""));
+    }
+    let consumers = ["consumer-dc1-1", "consumer-dc2-1"].map(|consumer| state_at(consumer, 80.0));
+    assert!(consumers.iter().any(|(_, text)| text.starts_with("reads stalled on ")), "{consumers:?}");
+    assert_eq!(page.header.unwrap().status, Status::Degraded);
+}
+
+#[test]
+fn only_a_permanent_fault_lasts_to_the_end_of_the_run() {
+    let mut scenario = two_and_a_half_sites();
+    let process = ProcessSelector::Process(scenario.deployment().named("broker4").unwrap());
+    scenario.faults = vec![
+        Planned::new(Span::from_secs(1), Span::ZERO, Fault::DamageIndexes { process }),
+        Planned::permanent(Span::from_secs(2), Fault::Kill { process }),
+    ];
+    scenario.phases.faults = Span::from_secs(5);
+    let mut collector = Collector::new(&scenario, &scenario.deployment(), Seeds::from(0));
+    let finished = watch(&scenario, 0, |seen| sim::kernel::Observer::observe(&mut collector, seen));
+    let page = collector.finish(&finished);
+    let bands: Vec<_> = page.faults.iter().map(|band| (band.from, band.to, band.open)).collect();
+    assert_eq!(bands, [(1.0, 1.0, false), (2.0, page.to, true)]);
 }
 
 /// The values of one OpenMetrics series, without repeats.

@@ -178,6 +178,38 @@ test("the topology shows who is cut from whom at the cursor", async () => {
   await page.close();
 });
 
+test("the header shows the verdict in its colour, with its causes", async () => {
+  const colours = new Set();
+  for (const [file, status] of [["passing.html", "PASS"], ["network.html", "DEGRADED"], ["failing.html", "FAIL"]]) {
+    const { page, errors } = await open(file);
+    const [{ verdict }, badge] = [await dataOf(page), page.locator("#verdict .badge")];
+    assert.deepEqual([errors, await badge.textContent()], [[], status]);
+    assert.equal(await page.locator("#verdict .headline").textContent(), verdict.split("\n")[0].replace("  ", " ").replaceAll("`", ""));
+    assert.equal((await page.locator("#verdict dt").allTextContents()).includes("Cause"), /^ {2}Cause /m.test(verdict));
+    colours.add(await badge.evaluate((element) => getComputedStyle(element).backgroundColor));
+    await page.close();
+  }
+  assert.equal(colours.size, 3);
+});
+
+test("the time of a cause moves the cursor there", async () => {
+  const { page } = await open("network.html");
+  const time = page.locator("#verdict button").first();
+  await time.click();
+  await frames(page, 2);
+  assert.equal(await page.locator("#topology-time").textContent(), `at ${await time.textContent()}`);
+  await page.close();
+});
+
+test("a producer's tile shows the service that it gets", async () => {
+  const { page } = await open("network.html");
+  for (const [at, status] of [[5, "healthy"], [30, "cannot write to 8 of 8 partitions"], [80, "cannot write to 4 of 8 partitions"]]) {
+    await moveCursor(page, at);
+    assert.equal(await tile(page, "producer-dc1-1").locator("small").textContent(), status);
+  }
+  await page.close();
+});
+
 test("pointing at a process marks those that it cannot reach", async () => {
   const { page } = await open("network.html");
   await moveCursor(page, 132);

@@ -187,8 +187,8 @@ faultline.charts = (run, turns, controls) => {
           size: 18,
           splits: (_chart, _axis, from, to) => {
             const step = controls.tickStep(to - from, figure.clientWidth - left);
-            const start = Math.ceil(from / step);
-            // The last label would be cut off at the right edge.
+            // Labels at the very edges would collide with the y-axis or be cut off.
+            const start = Math.ceil(from / step + 0.1);
             return Array.from({ length: Math.floor(to / step - 0.25) - start + 1 }, (_, index) => (start + index) * step);
           },
           values: (_chart, splits) => splits.map((at) => `${Number(at.toPrecision(12))}`),

@@ -1,22 +1,25 @@
-//! Watches a run for its page.
+//! Observes a run and builds its page.
 
 use models::id::ClusterId;
-use models::laws::Outcome;
+use models::laws::{LawReport, Violation};
 use models::observation::Observed;
 use models::time::{Instant, Span};
 use replay::story::apart::Apart;
 use replay::story::names::Names;
+use replay::verdict::judge::Judgement;
 use scenarios::deployment::{Deployment, ProcessKind};
 use scenarios::schedule::Schedule;
 use scenarios::{Scenario, Seeds};
 
 use super::data::{Breach, Page, SiteLink, StoryLine, seconds};
 use super::faults::{self, Faults};
+use super::header::Header;
 use super::lanes::Processes;
 use super::messages::Messages;
 use super::mirrors::{self, Mirrors};
 use super::partitions::Partitions;
 use super::series::Series;
+use super::service::Service;
 use crate::kernel::Observer;
 use crate::report::outcome::{Report, Reporter};
 use crate::report::verdict;
@@ -25,30 +28,31 @@ use crate::run::Finished;
 /// One cluster's part of the page.
 #[derive(Clone, Debug)]
 struct Part {
-    /// Its name where there are several.
+    /// Cluster name; empty if the run has only one.
     name: String,
     partitions: Partitions,
     series: Series,
 }
 
-/// Keeps what the page of a run draws.
+/// Observer that collects the data of a [`Page`].
 #[derive(Clone, Debug)]
 pub struct Collector {
     title: String,
     names: Names,
     start: Instant,
-    /// When the current second ends.
+    /// End of the current second.
     tick: Instant,
     processes: Processes,
     parts: Apart<Part>,
     faults: Faults,
     links: Vec<SiteLink>,
     mirrors: Mirrors,
+    service: Service,
     reporter: Reporter,
 }
 
 impl Collector {
-    /// Of a run that has not begun.
+    /// Creates a collector for a run that has not begun.
     pub fn new(scenario: &Scenario, deployment: &Deployment, seeds: Seeds) -> Self {
         let start = Instant::ZERO + scenario.phases.warm_up;
         let part = |cluster: ClusterId| {
@@ -71,6 +75,7 @@ impl Collector {
             faults: Faults::new(deployment, start),
             links: faults::site_links(&scenario.topology),
             mirrors: Mirrors::new(deployment),
+            service: Service::new(deployment),
             reporter: Reporter::new(scenario),
         }
     }
@@ -85,7 +90,6 @@ impl Collector {
 
     fn end_seconds(&mut self, now: Instant) {
         while now >= self.tick {
-            self.processes.look(self.tick);
             for part in self.parts.all_mut() {
                 let under_replicated = part.partitions.under_replicated();
                 part.series.end_second(under_replicated);
@@ -94,24 +98,13 @@ impl Collector {
         }
     }
 
-    /// The page, but for what led to a breach, what was said, and what to type next.
+    /// Returns the page without its causal chain and messages, which [`super::look_into`] adds, and without commands.
     pub fn finish(mut self, finished: &Finished) -> Page {
         let (start, end) = (self.start, finished.outcome.ended);
         self.end_seconds(end);
         let Report { answer, timeline } = self.reporter.finish(finished);
         let to = seconds(end, start);
-        let mut broken: Vec<Breach> = Vec::new();
-        for report in &finished.judgement.reports {
-            if let Outcome::Broken(violation) = &report.outcome {
-                broken.push(Breach {
-                    law: report.name.to_owned(),
-                    says: report.law.says().to_owned(),
-                    at: seconds(violation.at, start),
-                    what: violation.what.clone(),
-                });
-            }
-        }
-        broken.sort_by(|a, b| a.at.total_cmp(&b.at));
+        let broken = violations(&finished.judgement, start);
         let (mut partitions, mut plots) = (Vec::new(), Vec::new());
         for part in self.parts.into_all() {
             let of = if part.name.is_empty() { String::new() } else { format!(" of {}", part.name) };
@@ -126,6 +119,7 @@ impl Collector {
         let plots = finished.mirrors.iter().map(|mirror| mirrors::lag_plot(mirror, start)).chain(plots).collect();
         let mut lanes = self.processes.finish(end, start);
         self.mirrors.mark(&mut lanes, &finished.mirrors, start, end);
+        self.service.mark(&mut lanes, &answer.impact, start, end);
         let line = |line: replay::story::timeline::Line| StoryLine {
             at: seconds(line.at, start),
             topic: line.topic,
@@ -134,6 +128,7 @@ impl Collector {
         Page {
             title: self.title,
             verdict: verdict::text(&answer, &finished.judgement, false),
+            header: Some(Header::new(&answer, &finished.judgement, &broken, start)),
             clean: finished.judgement.is_clean(),
             from: seconds(Instant::ZERO, start),
             quiet: seconds(finished.quiet_since, start),
@@ -152,12 +147,24 @@ impl Collector {
     }
 }
 
+/// Lists the violations in the order of the verdict: by time, then by position in the catalogue.
+fn violations(judgement: &Judgement, start: Instant) -> Vec<Breach> {
+    let breach = |(report, violation): (&LawReport, &Violation)| Breach {
+        law: report.name.to_owned(),
+        says: report.law.says().to_owned(),
+        at: seconds(violation.at, start),
+        what: violation.what.clone(),
+    };
+    crate::report::violations::in_order(judgement).into_iter().map(breach).collect()
+}
+
 impl Observer for Collector {
     fn observe(&mut self, seen: &Observed) {
         self.end_seconds(seen.at);
         self.reporter.observe(seen);
         self.faults.observe(seen);
         self.mirrors.observe(seen);
+        self.service.observe(seen);
         self.processes.observe(seen);
         let names = &self.names;
         self.parts.show(seen, |part, seen| {

@@ -4,6 +4,7 @@
 use models::time::{Instant, Span};
 use serde::Serialize;
 
+use super::header::Header;
 use super::messages::Messages;
 
 /// Report of one run.
@@ -13,6 +14,8 @@ pub struct Page {
     pub title: String,
     /// Verdict as `sim run` prints it.
     pub verdict: String,
+    /// The same verdict as typed data. Without it the page shows the text.
+    pub header: Option<Header>,
     /// Whether no invariant and no expectation was violated.
     pub clean: bool,
     /// Start of the run.

@@ -21,12 +21,14 @@ pub(super) struct Faults {
     /// Parameters of the scheduled faults, which observations carry only as text.
     scheduled: BTreeMap<FaultId, Fault>,
     bands: BTreeMap<FaultId, FaultBand>,
+    /// Faults without a duration, such as a failover. Their end is observed before their beginning.
+    instantaneous: BTreeSet<FaultId>,
 }
 
 impl Faults {
     pub(super) fn new(deployment: &Deployment, start: Instant) -> Self {
         let hosts = deployment.processes.iter().map(|process| process.host).collect();
-        Self { start, hosts, scheduled: BTreeMap::new(), bands: BTreeMap::new() }
+        Self { start, hosts, scheduled: BTreeMap::new(), bands: BTreeMap::new(), instantaneous: BTreeSet::new() }
     }
 
     pub(super) fn set_schedule(&mut self, schedule: &Schedule) {
@@ -42,7 +44,7 @@ impl Faults {
                     text: text.to_string(),
                     from: at,
                     to: at,
-                    open: true,
+                    open: !self.instantaneous.contains(fault),
                     lanes: self.affected(scope),
                     network: network(self.scheduled.get(fault), name, scope),
                 };
@@ -51,6 +53,8 @@ impl Faults {
             Observation::FaultEnd { fault } => {
                 if let Some(band) = self.bands.get_mut(fault) {
                     (band.to, band.open) = (seconds(seen.at, self.start), false);
+                } else {
+                    self.instantaneous.insert(*fault);
                 }
             }
             _ => {}

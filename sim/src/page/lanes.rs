@@ -6,15 +6,12 @@ use models::id::{BrokerId, ClusterId, ProcessId};
 use models::kafka::kraft::records::Record;
 use models::kafka::metrics::Metric;
 use models::observation::{Observation, Observed, QuorumRole, ZkClientState, ZkRole};
-use models::time::{Instant, Span};
+use models::time::Instant;
 use replay::story::many;
 use scenarios::Scenario;
 use scenarios::deployment::{Deployment, ProcessKind};
 
 use super::data::{Lane, Stretch, seconds};
-
-/// A client that waits for longer has a state of its own.
-const SILENCE: Span = Span::from_secs(3);
 
 /// Sequence of states.
 #[derive(Clone, Debug, Default)]
@@ -64,13 +61,10 @@ struct Member {
     quorum_role: Option<QuorumRole>,
     /// Number of mirror tasks, and whether others are withheld.
     tasks: Option<(u16, bool)>,
-    /// Records without an answer, and since when nothing was answered, or read.
-    waiting: u64,
-    heard: Instant,
 }
 
 impl Member {
-    fn state(&self, now: Instant) -> (&'static str, String) {
+    fn state(&self) -> (&'static str, String) {
         if !self.has_started {
             return ("unstarted", String::new());
         }
@@ -80,7 +74,6 @@ impl Member {
         if self.is_paused {
             return ("paused", String::new());
         }
-        let is_silent = now.since(self.heard) > SILENCE;
         match (self.lane.kind, self.role, self.tasks) {
             ("zookeeper", Some((ZkRole::Leading, epoch)), _) => ("leading", format!("epoch {epoch}")),
             ("zookeeper", Some((ZkRole::Following, _)), _) => ("following", String::new()),
@@ -90,8 +83,6 @@ impl Member {
             }
             ("mirror", _, Some((0, false)) | None) => ("waiting", "no tasks assigned".to_owned()),
             ("mirror", _, Some((tasks, _))) => ("up", many(tasks.into(), "task")),
-            ("producer", ..) if self.waiting > 0 && is_silent => ("waiting", "no acknowledgement".to_owned()),
-            ("consumer", ..) if is_silent => ("waiting", "nothing to read".to_owned()),
             _ => match (self.controls, self.quorum_role) {
                 (Some(epoch), _) => ("controller", format!("epoch {epoch}")),
                 (None, Some(QuorumRole::Follower)) => ("following", String::new()),
@@ -109,7 +100,7 @@ impl Member {
     }
 
     fn show(&mut self, now: Instant) {
-        let (state, more) = self.state(now);
+        let (state, more) = self.state();
         self.states.set(now, state, more);
     }
 }
@@ -159,8 +150,6 @@ impl Processes {
                 role: None,
                 quorum_role: None,
                 tasks: None,
-                waiting: 0,
-                heard: Instant::ZERO,
             }
         };
         let brokers = deployment.processes.iter().filter_map(|process| match process.kind {
@@ -176,10 +165,10 @@ impl Processes {
         let (at, who) = (seen.at, seen.process);
         let Some(member) = self.members.get_mut(usize::from(who.0)) else { return };
         match &seen.what {
-            Observation::Up => (member.has_started, member.is_up, member.heard) = (true, true, at),
+            Observation::Up => (member.has_started, member.is_up) = (true, true),
             Observation::Down { .. } => {
                 (member.is_up, member.is_paused, member.controls, member.role) = (false, false, None, None);
-                (member.quorum_role, member.tasks, member.waiting) = (None, None, 0);
+                (member.quorum_role, member.tasks) = (None, None);
                 member.count_leaders(at, 0);
                 member.session.set(at, "none", String::new());
             }
@@ -213,19 +202,6 @@ impl Processes {
                 return member.session.set(at, word, String::new());
             }
             Observation::MirrorTasks { tasks, held_back, .. } => member.tasks = Some((*tasks, held_back.is_some())),
-            Observation::Send { .. } => {
-                if member.waiting == 0 {
-                    member.heard = at;
-                }
-                member.waiting += 1;
-                return;
-            }
-            Observation::SendOk { .. } => (member.waiting, member.heard) = (member.waiting.saturating_sub(1), at),
-            Observation::SendFail { .. } | Observation::SendUnknown { .. } => {
-                member.waiting = member.waiting.saturating_sub(1);
-                return;
-            }
-            Observation::Poll { .. } => member.heard = at,
             _ => return,
         }
         member.show(at);
@@ -237,11 +213,6 @@ impl Processes {
         let Some(process) = self.brokers.get(&(cluster, *broker)) else { return };
         let member = &mut self.members[usize::from(process.0)];
         member.session.set(at, if *fenced && member.is_up { "fenced" } else { "none" }, String::new());
-    }
-
-    /// Looks who waits. To be called about once a second.
-    pub(super) fn look(&mut self, now: Instant) {
-        self.members.iter_mut().for_each(|member| member.show(now));
     }
 
     pub(super) fn finish(self, end: Instant, start: Instant) -> Vec<Lane> {
@@ -257,6 +228,7 @@ impl Processes {
 
 #[test]
 fn a_state_that_does_not_change_is_one_stretch() {
+    use models::time::Span;
     let at = |second: u64| Instant::ZERO + Span::from_secs(second);
     let mut track = Track::default();
     for (second, state) in [(1, "up"), (2, "up"), (5, "down"), (5, "up"), (7, "paused")] {

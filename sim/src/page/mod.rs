@@ -8,6 +8,7 @@ mod collector;
 mod data;
 pub mod export;
 mod faults;
+mod header;
 mod kraft_metrics;
 mod lanes;
 mod latency;
@@ -81,6 +82,7 @@ pub fn html(page: &Page) -> String {
         ("{{uplot.js}}", include_str!("vendor/uPlot.iife.min.js")),
         ("{{run.css}}", include_str!("run.css")),
         ("{{states.js}}", include_str!("states.js")),
+        ("{{verdict.js}}", include_str!("verdict.js")),
         ("{{network.js}}", include_str!("network.js")),
         ("{{topology.js}}", include_str!("topology.js")),
         ("{{charts.js}}", include_str!("charts.js")),

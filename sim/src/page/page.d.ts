@@ -45,6 +45,16 @@ interface Plot {
   points: Points[];
 }
 
+type Status = "pass" | "degraded" | "fail";
+interface VerdictItem { text: string; status: Status | null; at: number | null }
+
+/** Mirrors `header.rs`. */
+interface Verdict {
+  status: Status;
+  headline: string;
+  rows: { label: string; collapsed: boolean; items: VerdictItem[] }[];
+}
+
 interface Run extends Interval {
   faults: FaultBand[];
   links: { from: string; to: string; delay_ms: number }[];
@@ -96,6 +106,7 @@ declare const faultline: {
     describe(stretch: Stretch): string;
     legend(run: Run): HTMLElement[];
   };
+  verdict(title: string, verdict: Verdict, goTo: (at: number) => void): void;
   network(lanes: Lane[], faults: NetworkFault[]): Network;
   topology(run: Run): { draw(at: number): void; layout(): void };
   charts(run: Run, turns: { at: number }[], controls: Controls): {

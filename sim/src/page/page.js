@@ -13,7 +13,7 @@
   const opening = () => {
     // Just before the violation, since a run that stops there has no state after it.
     if (turns.length > 0) return Math.max(turns[0].at - 0.001, run.from);
-    const stalls = run.lanes.flatMap((lane) => lane.states.filter((one) => one.state === "unavailable" || one.state === "degraded"));
+    const stalls = run.lanes.flatMap((lane) => lane.states.filter((one) => ["unavailable", "degraded"].includes(one.state) || (lane.kind === "producer" && one.state === "down")));
     const during = states.union(run.faults).flatMap((fault) =>
       stalls.map((stall) => ({ from: Math.max(stall.from, fault.from), to: Math.min(stall.to, fault.to) })).filter((one) => one.from < one.to));
     const [longest] = (during.length > 0 ? during : [...run.faults]).sort((a, b) => b.to - b.from - (a.to - a.from));
@@ -211,7 +211,7 @@
 
   // ---- Text
 
-  head(run);
+  if (run.header) faultline.verdict(run.title, run.header, goTo); else head(run);
   by("legend").append(...states.legend(run));
   const first = turns[0];
   by("story").append(...run.story.map((line) => {

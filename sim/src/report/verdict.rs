@@ -73,7 +73,8 @@ pub(crate) fn rows(out: &mut String, label: &str, lines: impl IntoIterator<Item 
     }
 }
 
-fn checks(judgement: &Judgement) -> Vec<String> {
+/// Summarises which invariants and expectations were checked.
+pub(crate) fn checks(judgement: &Judgement) -> Vec<String> {
     let reports = || judgement.reports.iter();
     let passed = reports().filter(|it| it.outcome == Outcome::Held && it.permitted == 0).count();
     let mut counts = vec![format!("{} passed", many(passed as u64, "invariant"))];

@@ -17,7 +17,7 @@ use crate::run::Finished;
 const MOST_DEFECTS: usize = 3;
 
 /// The violations of a run, the earliest first. Of those at one moment, the first in the catalogue is the plainest.
-pub(super) fn in_order(judgement: &Judgement) -> Vec<(&LawReport, &Violation)> {
+pub(crate) fn in_order(judgement: &Judgement) -> Vec<(&LawReport, &Violation)> {
     let violated = judgement.reports.iter().filter_map(|report| match &report.outcome {
         Outcome::Broken(violation) => Some((report, violation)),
         _ => None,

@@ -10,7 +10,7 @@ fn the_report_of_a_failing_run_exits_with_1_unless_asked_not_to() {
         let printed = text(&output);
         assert_eq!(output.status.code(), Some(status), "{printed}{}", errors(&output));
         let [verdict, wrote] = printed.lines().collect::<Vec<_>>()[..] else { panic!("two lines: {printed}") };
-        assert!(verdict.contains("R-CANDIDATE-COMPLETE"), "{verdict}");
+        assert!(verdict.starts_with("FAIL  R-CANDIDATE-COMPLETE"), "{verdict}");
         assert_eq!(wrote, format!("Wrote {file}"));
         assert!(folder.path().join(file).is_file());
     }
