@@ -1,55 +1,102 @@
-//! Two clusters under the same schedule with the same seeds: how much their runs differ, and how sure that is.
+//! Paired comparison of scenarios that run with the same seeds: mean differences and their confidence intervals.
 
 use models::random::{Purpose, Random};
 use models::time::Span;
-use replay::story::figures::{Figures, Summary};
 use replay::verdict::judge::Judgement;
 use scenarios::Scenario;
 use scenarios::schedule::Schedule;
 use serde::Serialize;
 
+use crate::report::answer::{Answer, Metrics};
 use crate::run::Run;
 
-/// How often the seeds are drawn anew for an interval.
+/// Number of bootstrap resamples.
 const ROUNDS: u64 = 2_000;
+/// Fewest seeds for which a confidence interval is meaningful.
+pub const FEWEST_SEEDS: usize = 5;
 
-/// Takes a number of a run.
-type Taken = fn(&Summary, &Judgement) -> f64;
+/// A compared quantity.
+struct Metric {
+    id: &'static str,
+    label: &'static str,
+    /// Value of `metric` in JSON. Scripts match on it, so it keeps its first wording.
+    metric: &'static str,
+    value: fn(&Answer, &Judgement) -> f64,
+}
 
-/// What is compared, in the order of the table.
-const METRICS: [(&str, Taken); 12] = [
-    ("no write acknowledged (s)", |run, _| seconds(run.longest_outage)),
-    ("the worst partition takes no writes (s)", |run, _| seconds(run.longest_gap)),
-    ("no active controller (s)", |_, judgement| seconds(judgement.controllers[0])),
-    ("several active controllers (s)", |_, judgement| seconds(judgement.controllers[2])),
-    ("controllers elected", |run, _| run.counts.controller_elections as f64),
-    ("partitions given another leader", |run, _| run.counts.leader_changes as f64),
-    ("brokers taken for dead", |run, _| run.counts.sessions_expired as f64),
-    ("records acknowledged and lost", |run, _| run.lost.records as f64),
-    ("records of unknown fate", |run, _| run.counts.unknown as f64),
-    ("records not acknowledged within 1 s (%)", |run, _| 100.0 - run.availability_ppm as f64 / 10_000.0),
-    ("did not recover (share of runs)", |_, judgement| f64::from(u8::from(judgement.recovery.is_none()))),
-    ("broke a law (share of runs)", |_, judgement| f64::from(u8::from(judgement.broken().next().is_some()))),
+const fn metric(id: &'static str, label: &'static str, value: fn(&Answer, &Judgement) -> f64) -> Metric {
+    Metric { id, label, metric: label, value }
+}
+
+impl Metric {
+    const fn in_json(self, metric: &'static str) -> Self {
+        Self { metric, ..self }
+    }
+}
+
+/// The metrics, in the order of the table.
+const METRICS: [Metric; 17] = [
+    metric("write_outage", "write outage (s)", |run, _| seconds(run.impact.write_outage())),
+    metric("lost_records", "acknowledged records lost", |run, _| run.impact.lost_records() as f64)
+        .in_json("records acknowledged and lost"),
+    metric("failed_sends", "failed sends", |run, _| run.impact.failed_sends() as f64),
+    metric("indeterminate_sends", "indeterminate sends", |run, _| run.impact.indeterminate_sends.count() as f64)
+        .in_json("records of unknown fate"),
+    metric("duplicates", "duplicate records", |run, _| run.impact.duplicates as f64),
+    metric("skipped_records", "records skipped by consumers", |run, _| run.impact.skipped_records() as f64),
+    metric("consumer_delay", "consumer delay (s)", |run, _| seconds(run.impact.consumer_delay())),
+    metric("unavailability", "records not acknowledged within 1 s (%)", |run, _| {
+        run.impact.availability_ppm.map_or(0.0, |ppm| 100.0 - ppm as f64 / 10_000.0)
+    }),
+    metric("total_outage", "all writes stalled (s)", |run, _| seconds(run.impact.summary.longest_outage))
+        .in_json("no write acknowledged (s)"),
+    metric("partition_outage", "one partition stalled for all producers (s)", |run, _| {
+        seconds(run.impact.summary.longest_gap)
+    })
+    .in_json("the worst partition takes no writes (s)"),
+    metric("no_controller", "no active controller (s)", |run, _| seconds(run.impact.no_controller)),
+    metric("split_brain", "split brain (s)", |run, _| seconds(run.impact.split_brain))
+        .in_json("several active controllers (s)"),
+    metric("controller_elections", "controller elections", |run, _| {
+        run.impact.summary.counts.controller_elections as f64
+    })
+    .in_json("controllers elected"),
+    metric("leader_changes", "partition leader changes", |run, _| run.impact.summary.counts.leader_changes as f64)
+        .in_json("partitions given another leader"),
+    metric("sessions_expired", "broker sessions expired", |run, _| run.impact.summary.counts.sessions_expired as f64)
+        .in_json("brokers taken for dead"),
+    metric("not_recovered", "did not recover (share of runs)", |run, _| f64::from(u8::from(run.recovery.is_none()))),
+    metric("violated", "violated an invariant (share of runs)", |_, judgement| {
+        f64::from(u8::from(judgement.broken().next().is_some()))
+    })
+    .in_json("broke a law (share of runs)"),
 ];
 
-/// The numbers of a run, one for each metric.
+/// The value of each metric in one run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Numbers([f64; METRICS.len()]);
 
-/// A line of the table.
+/// Comparison of one metric between two scenarios.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(tag = "type", rename = "difference")]
 pub struct Difference {
-    /// What is compared.
+    /// Stable identifier, such as `write_outage`.
+    pub id: &'static str,
+    /// Stable name with its unit, for scripts.
     pub metric: &'static str,
-    /// The mean of the first cluster's runs.
+    /// Name with its unit, for people.
+    #[serde(skip)]
+    pub label: &'static str,
+    /// Mean of the first scenario.
     pub first: f64,
-    /// That of the second's.
+    /// Mean of the second scenario.
     pub second: f64,
-    /// How much more the second has, in the mean over the seeds.
+    /// Mean of `second - first` over the seeds.
     pub more: f64,
-    /// The 95 % interval of that.
+    /// 95 % confidence interval of `more`. Meaningless unless [`Difference::has_interval`].
     pub interval: (f64, f64),
+    /// Number of seeds that ran on both.
+    pub seeds: usize,
 }
 
 fn seconds(span: Span) -> f64 {
@@ -57,25 +104,32 @@ fn seconds(span: Span) -> f64 {
 }
 
 impl Numbers {
-    /// Runs the scenario with the schedule that the seed draws, past broken laws.
+    /// Runs the scenario with this seed to its end, past violations.
     pub fn of(scenario: &Scenario, seed: u64) -> Self {
+        Self::with_metrics(scenario, seed).0
+    }
+
+    /// Runs the scenario as [`Numbers::of`] does, and also returns its status and causes.
+    pub fn with_metrics(scenario: &Scenario, seed: u64) -> (Self, Metrics) {
         let run = Run::new(scenario.clone(), seed, &Schedule::draw(scenario, seed)).beyond_violations();
-        let mut figures = Figures::new(run.start());
-        let mut watcher = |seen: &models::observation::Observed| figures.observe(seen);
-        let finished = run.finish(&mut watcher, &mut |_| std::ops::ControlFlow::Continue(()));
-        let summary = figures.of(finished.outcome.ended, &finished.judgement);
-        Self(METRICS.map(|(_, number)| number(&summary, &finished.judgement)))
+        let (finished, answer) = Answer::of_run(run);
+        (Self(METRICS.map(|metric| (metric.value)(&answer, &finished.judgement))), answer.metrics())
     }
 }
 
 impl Difference {
-    /// Whether chance does not explain it.
+    /// Returns whether enough seeds ran for a confidence interval.
+    pub fn has_interval(&self) -> bool {
+        self.seeds >= FEWEST_SEEDS
+    }
+
+    /// Returns whether there is a confidence interval and it excludes 0.
     pub fn is_sure(&self) -> bool {
-        self.interval.0 > 0.0 || self.interval.1 < 0.0
+        self.has_interval() && (self.interval.0 > 0.0 || self.interval.1 < 0.0)
     }
 }
 
-/// The table of pairs of runs, each of one seed. Metrics that are 0 in all of them are left out.
+/// Compares pairs of runs, each pair with one seed. Metrics that are 0 in every run are left out.
 pub fn differences(pairs: &[(Numbers, Numbers)]) -> Vec<Difference> {
     let of = |index: usize| {
         let values: Vec<(f64, f64)> = pairs.iter().map(|(first, second)| (first.0[index], second.0[index])).collect();
@@ -88,14 +142,17 @@ pub fn differences(pairs: &[(Numbers, Numbers)]) -> Vec<Difference> {
 fn difference(index: usize, values: &[(f64, f64)]) -> Difference {
     let mean = |values: &mut dyn Iterator<Item = f64>, count: usize| values.sum::<f64>() / count.max(1) as f64;
     let more: Vec<f64> = values.iter().map(|(first, second)| second - first).collect();
-    // Seeds are drawn anew out of those that ran: how far the mean then strays is how far chance takes it.
+    // Percentile bootstrap over the paired differences.
     let mut random = Random::new(ROUNDS, Purpose::Resampling, index as u64);
     let mut means: Vec<f64> =
         (0..ROUNDS).map(|_| mean(&mut more.iter().map(|_| *random.pick(&more)), more.len())).collect();
     means.sort_by(f64::total_cmp);
     let at = |share: f64| means[((means.len() - 1) as f64 * share).round() as usize];
     Difference {
-        metric: METRICS[index].0,
+        id: METRICS[index].id,
+        metric: METRICS[index].metric,
+        label: METRICS[index].label,
+        seeds: values.len(),
         first: mean(&mut values.iter().map(|(first, _)| *first), values.len()),
         second: mean(&mut values.iter().map(|(_, second)| *second), values.len()),
         more: mean(&mut more.iter().copied(), more.len()),
@@ -116,7 +173,9 @@ fn a_difference_is_sure_if_it_is_there_with_nearly_every_seed() {
     };
     let longer = of(|seed| 2.0 + f64::from(seed % 3));
     assert!(longer.is_sure() && longer.interval.0 > 2.5 && longer.interval.1 < 3.5, "{longer:?}");
-    assert_eq!((longer.first, longer.metric), (10.0, "no write acknowledged (s)"));
+    assert_eq!((longer.first, longer.metric), (10.0, "write outage (s)"));
     let chance = of(|seed| if seed % 2 == 0 { 3.0 } else { -3.0 });
     assert!(!chance.is_sure() && chance.more == 0.0, "{chance:?}");
+    let [few] = differences(&vec![pair(10.0, 12.0); FEWEST_SEEDS - 1]).try_into().expect("one metric is not 0");
+    assert!(!few.has_interval() && !few.is_sure(), "{few:?}");
 }

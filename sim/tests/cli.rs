@@ -12,6 +12,9 @@ mod pages;
 #[path = "cli/what_if.rs"]
 mod what_if;
 
+#[path = "cli/comparisons.rs"]
+mod comparisons;
+
 fn sim(folder: &Path, args: &[&str]) -> Output {
     Command::new(env!("CARGO_BIN_EXE_sim")).current_dir(folder).args(args).output().expect("the binary runs")
 }
@@ -363,7 +366,7 @@ fn a_broken_cell_of_outcomes_comes_with_a_command_that_shows_it() {
     outcomes.current_dir(folder.path()).env_remove("CARGO_PKG_NAME");
     outcomes.args(["outcomes", "--variant", "own-quorums", "--cut", "1m", "--seeds", "1"]);
     let table = text(&outcomes.output().expect("the binary runs"));
-    assert!(table.contains("Z-LEADERSHIP in 1, first seed 0"), "{table}");
+    assert!(table.contains("Z-LEADERSHIP in 1 run, first seed 0"), "{table}");
     let (_, command) = table.split_once("  - to see it: `").expect("there is a command");
     let command = command.split('`').next().expect("it ends");
     let shown = Command::new("sh").current_dir(folder.path()).args(["-c", command]).output().expect("Unix has it");

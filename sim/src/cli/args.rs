@@ -64,7 +64,7 @@ pub enum Command {
     Report(ReportArgs),
     /// Why did it break? Which faults it takes, and the chain of messages, timers and events that led to the breach.
     Explain(ExplainArgs),
-    /// Where do two runs part, and why? What they are given, the first thing that differs, and what came of each.
+    /// Show the inputs in which two runs differ, their first differing event, and the result of each.
     Diff(DiffArgs),
     /// Where did it become likely? Run many futures from moments of a failing run and plot how many break the same law.
     Odds(OddsArgs),
@@ -77,10 +77,9 @@ pub enum Command {
     Fuzz(FuzzArgs),
     /// Run many seeds and print what they reached: shares of seeds, facts judged by each law, failures.
     Survey(SurveyArgs),
-    /// What becomes of the stretch cluster after a cut of the WAN: a table of outcomes by variant and length of the cut.
+    /// Tabulate write outage, lost records and recovery for each network partition or site failure, by duration.
     Outcomes(OutcomesArgs),
-    /// One schedule on two clusters, such as one with ZooKeeper and one without: by how much outage, elections and losses differ, with
-    /// 95 % intervals.
+    /// Run two scenarios, or the values of a setting (`--vary`), on the same seeds, and compare outage, losses and causes.
     Compare(CompareArgs),
     /// Compare disaster recovery strategies: RTO, RPO, lost records, failback and running cost.
     Dr(DrArgs),

@@ -1,117 +1,93 @@
-//! `sim compare`: one schedule on two clusters.
+//! `sim compare`: several variants of a cluster on the same seeds.
+
+mod page;
+mod results;
+mod text;
+mod variants;
 
 use std::io::Write;
+use std::path::PathBuf;
 
 use clap::Args;
-use replay::story::many;
-use scenarios::Scenario;
 
+use self::results::Comparison;
+use self::variants::Varied;
 use super::args::Format;
-use super::campaign::Work;
+use super::campaign::{self, Work};
 use super::changes::{Changes, seeds};
+use super::cluster::ClusterArgs;
 use super::cut::CutArgs;
-use super::{Exit, Failure, input, output, plan};
-use crate::compare::{Difference, Numbers, differences};
-use crate::report::text;
+use super::{Exit, Failure, output, plan, set};
+use crate::compare::Numbers;
 
-/// `sim compare`.
+/// Arguments of `sim compare`.
 #[derive(Debug, Args)]
 pub struct CompareArgs {
-    /// The name of a built-in scenario, or a scenario file. Its faults hit both clusters.
-    pub first: String,
-    /// Another one, of which the cluster and its clients are taken: another mode, release or setting.
-    pub second: String,
-    /// The release of Kafka in the first cluster, if not that of its scenario, or `fixed` for all known defects repaired.
-    #[arg(long, value_name = "RELEASE")]
+    /// A built-in scenario or a scenario file. Its faults hit every variant, including a cluster from `--cluster`.
+    pub first: Option<String>,
+    /// A second scenario, whose cluster and clients are compared with the first. Not needed with `--vary`.
+    pub second: Option<String>,
+    /// Run one variant for each value of a setting, such as `--vary min.insync.replicas=1,2,3`. Takes the keys of `--set`.
+    /// If repeated, every combination runs.
+    #[arg(long, value_name = "KEY=A,B,C", value_parser = Varied::parse, help_heading = set::HEADING)]
+    pub vary: Vec<Varied>,
+    /// Kafka release of the first scenario, with its defaults, or `fixed` for no known bugs.
+    #[arg(long, value_name = "RELEASE", conflicts_with = "kafka_version")]
     pub first_version: Option<String>,
-    /// The same of the second one. To compare two releases, name one scenario twice.
-    #[arg(long, value_name = "RELEASE")]
+    /// Kafka release of the second scenario. To compare two releases, name one scenario twice.
+    #[arg(long, value_name = "RELEASE", conflicts_with = "kafka_version", requires = "second")]
     pub second_version: Option<String>,
-    /// Seeds `A..B`, B excluded. Each runs on both clusters.
+    /// Seeds `A..B`, B excluded. Each runs on every variant; confidence intervals need at least 5.
     #[arg(long, default_value = "0..50", value_parser = seeds)]
     pub seeds: (u64, u64),
-    /// Runs at a time; 0 is one per core.
+    /// Parallel runs; 0 is one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
-    /// How to print.
+    /// Output format.
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub format: Format,
-    /// What happens, if not what the first scenario says.
+    /// Also write the comparison as an HTML report.
+    #[arg(long, value_name = "FILE")]
+    pub page: Option<PathBuf>,
+    /// An operator's own files, and settings for all variants.
+    #[command(flatten)]
+    pub cluster: ClusterArgs,
+    /// A partition in place of the first scenario's faults.
     #[command(flatten)]
     pub cut: CutArgs,
-    /// Changes to both scenarios.
+    /// Changes to all variants.
     #[command(flatten)]
     pub changes: Changes,
 }
 
-/// Runs every seed on both clusters and prints where they differ.
+/// Runs every seed on every variant and prints how they differ.
 ///
 /// # Errors
-/// The input is bad, the faults of the first hit nobody in the second, or the output cannot be written.
+/// The input is invalid, the faults of the first scenario hit nothing in the second, or the output cannot be written.
 pub(super) fn compare(args: &CompareArgs) -> Result<Exit, Failure> {
-    let first = one(&args.first, ("--first-version", args.first_version.as_deref()))?;
-    let second = one(&args.second, ("--second-version", args.second_version.as_deref()))?;
-    let mut out = output::stdout();
-    let (mut first, mut second, remarks) = match args.cut.cut {
-        Some(_) => (args.cut.apply(first)?, args.cut.apply(second)?, Vec::new()),
-        None => {
-            let (second, remarks) = second.under_faults_of(&first).map_err(Failure::Input)?;
-            (first, second, remarks)
-        }
-    };
-    for scenario in [&mut first, &mut second] {
-        plan::change(scenario, &args.changes)?;
-        plan::check_memory(scenario, args.seeds.1 - args.seeds.0, super::campaign::threads(args.jobs))?;
+    let (variants, remarks) = variants::all(args)?;
+    let (from, to) = args.seeds;
+    for variant in &variants {
+        plan::check_memory(&variant.scenario, to - from, campaign::threads(args.jobs))?;
     }
-    let work = Work::new((args.seeds.1 - args.seeds.0).saturating_mul(2), args.jobs)?;
-    let run = |scenario: &Scenario| work.map(args.seeds.0..args.seeds.1, |seed| Numbers::of(scenario, seed));
-    let (numbers, mut others) = (run(&first), run(&second));
-    let interrupted = work.end();
-    // Ctrl-C may leave a seed with one run only.
-    let pairs: Vec<(Numbers, Numbers)> =
-        numbers.into_iter().filter_map(|(seed, one)| Some((one, others.remove(&seed)?))).collect();
-    if pairs.is_empty() {
-        return Ok(interrupted.unwrap_or(Exit::Clean));
-    }
-    let found = differences(&pairs);
+    let mut out = output::report(args.format);
     match args.format {
-        Format::Text => {
-            remarks.iter().try_for_each(|remark| writeln!(out, "{remark}"))?;
-            writeln!(out, "first      {}: {}", args.first, text::members(&first.cluster))?;
-            writeln!(out, "second     {}: {}", args.second, text::members(&second.cluster))?;
-            let faults = first.faults.iter().map(|fault| fault.fault.text(&first)).collect::<Vec<_>>();
-            if !faults.is_empty() {
-                writeln!(out, "schedule   {}", faults.join("; "))?;
-            }
-            writeln!(out, "runs       {} on each, mean values\n", many(pairs.len() as u64, "seed"))?;
-            table(&found, &mut out)?;
-        }
-        Format::Json => {
-            for difference in &found {
-                writeln!(out, "{}", serde_json::to_string(difference).map_err(anyhow::Error::from)?)?;
-            }
-        }
+        Format::Text => remarks.iter().try_for_each(|remark| writeln!(out, "{remark}"))?,
+        Format::Json => remarks.iter().for_each(output::say),
     }
-    Ok(interrupted.unwrap_or(Exit::Clean))
-}
-
-/// The scenario of that name or path, with the release that the flag gives.
-fn one(name: &str, (flag, release): (&str, Option<&str>)) -> Result<Scenario, Failure> {
-    let scenario = input::scenario(name)?;
-    if !scenario.others.is_empty() {
-        let what = "has several clusters; write the one that is meant into a file of its own";
-        return Err(Failure::Input(format!("{name}: {what}")));
+    out.flush()?;
+    // Variants take turns, so that an interrupt leaves seeds that all of them have run.
+    let count = variants.len() as u64;
+    let total = (to - from).saturating_mul(count);
+    let work = Work::new(total, args.jobs)?;
+    let runs =
+        work.map(0..total, |run| Numbers::with_metrics(&variants[(run % count) as usize].scenario, from + run / count));
+    let exit = work.end().unwrap_or(Exit::Clean);
+    let Some(comparison) = Comparison::new(variants, from, runs) else { return Ok(exit) };
+    match args.format {
+        Format::Text => text::write(&comparison, &mut out)?,
+        Format::Json => comparison.json().iter().try_for_each(|line| writeln!(out, "{line}"))?,
     }
-    let Some(release) = release else { return Ok(scenario) };
-    input::scenario_in_release(name, &scenario.name, release).map_err(|why| Failure::Input(format!("{flag}: {why}")))
-}
-
-fn table(found: &[Difference], out: &mut impl Write) -> std::io::Result<()> {
-    let width = found.iter().map(|difference| difference.metric.len()).max().unwrap_or(0);
-    writeln!(out, "{:<width$}  {:>9}  {:>9}  {:>9}  95 % interval", "", "first", "second", "more")?;
-    for Difference { metric, first, second, more, interval: (low, high) } in found {
-        write!(out, "{metric:<width$}  {first:>9.2}  {second:>9.2}  {more:>+9.2}  {low:+.2} to {high:+.2}")?;
-        writeln!(out, "{}", if *low > 0.0 || *high < 0.0 { "" } else { "  (may be chance)" })?;
-    }
-    Ok(())
+    out.flush()?;
+    Ok(exit.despite(output::page(args.page.as_deref(), || page::html(&comparison)).err()))
 }

@@ -44,6 +44,7 @@ mod signal;
 mod stopwatch;
 pub mod survey;
 mod table;
+mod tally;
 pub mod tell;
 mod travel;
 mod wrap;

@@ -43,6 +43,7 @@ fn every_command_that_takes_a_scenario_applies_set() {
         "fuzz",
         "fuzz --scenario three-zones",
         "outcomes",
+        "compare three-zones two-sites-witness",
         "dr",
         "export --to shell three-zones",
         "scenarios show three-zones",

@@ -1,207 +1,228 @@
-//! One cell of the table of outcomes: a scenario with many seeds.
+//! One cell of the table of outcomes: one scenario over many seeds.
 
 use std::collections::BTreeMap;
-use std::fmt;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
+use models::laws::{Law, Outcome};
 use models::observation::{Observation, Observed};
 use models::time::{Instant, Span};
-use replay::story::about;
+use replay::impact::Recorder;
+use replay::story::{about, grouped, many};
+use replay::verdict::judge::Judgement;
 use scenarios::Scenario;
 use scenarios::schedule::Schedule;
 
-use super::super::campaign;
-use crate::page::sheet::Tone;
-use crate::run::{Finished, Run};
+use crate::cli::tally::Tally;
+use crate::report::answer::{Answer, Metrics};
+use crate::run::Run;
 
-/// How a run ended, when the deadline of every liveness law had passed.
+/// Violated invariants that a cell names; further ones are counted.
+const MOST_NAMED: usize = 2;
+
+/// State of the cluster at the end of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Outcome {
-    /// Every liveness law holds.
-    Recovers,
-    /// No broker shows an active controller.
-    None,
-    /// Two or more do.
-    Several,
-    /// One does, and does not act.
-    Inert,
+enum FinalState {
+    Recovered,
+    NoController,
+    SeveralControllers,
+    /// One controller is active but does not act.
+    InertController,
     /// ZooKeeper does not serve, or no write to it succeeds.
-    Stalled,
-    /// One acts, and something else is not as it should be.
+    ZooKeeperStalled,
+    /// The controller works, but another liveness invariant does not hold.
     Impaired,
 }
 
-impl Outcome {
-    fn of(finished: &Finished) -> Self {
-        let broken = |law| campaign::broken(finished).any(|(name, _)| name == law);
-        match finished.judgement.controllers_at_end {
-            _ if broken("L-ZK-QUORUM") => Self::Stalled,
-            0 => Self::None,
-            1 if broken("L-ONE-CONTROLLER") => Self::Inert,
-            1 if campaign::broken(finished).any(|(law, _)| law.starts_with("L-")) => Self::Impaired,
-            1 => Self::Recovers,
-            _ => Self::Several,
+impl FinalState {
+    fn of(judgement: &Judgement) -> Self {
+        // After a permanent fault, a liveness invariant may fail without being violated.
+        let fails = |law| {
+            let mut reports = judgement.reports.iter().filter(|report| report.law == law);
+            reports.any(|report| report.permitted > 0 || matches!(report.outcome, Outcome::Broken(_)))
+        };
+        match judgement.controllers_at_end {
+            _ if fails(Law::ZkQuorum) => Self::ZooKeeperStalled,
+            0 => Self::NoController,
+            1 if fails(Law::OneController) => Self::InertController,
+            _ if fails(Law::OneController) => Self::SeveralControllers,
+            _ if judgement.recovery.is_none() => Self::Impaired,
+            _ => Self::Recovered,
         }
     }
-}
 
-impl Outcome {
-    /// For whom the cluster serves.
-    fn tone(self) -> Tone {
+    fn text(self) -> &'static str {
         match self {
-            Self::Recovers => Tone::Good,
-            Self::Impaired => Tone::Slight,
-            Self::None | Self::Several | Self::Inert | Self::Stalled => Tone::Bad,
+            Self::Recovered => "recovers",
+            Self::NoController => "no controller",
+            Self::SeveralControllers => "two controllers",
+            Self::InertController => "controller does not act",
+            Self::ZooKeeperStalled => "ZooKeeper does not serve",
+            Self::Impaired => "does not recover",
         }
     }
 }
 
-impl fmt::Display for Outcome {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Recovers => "recovers",
-            Self::None => "0",
-            Self::Several => "2",
-            Self::Inert => "inert",
-            Self::Stalled => "stalled",
-            Self::Impaired => "impaired",
-        })
-    }
-}
-
-/// What one run came to.
+/// Result of one run.
 pub(super) struct Ended {
-    outcome: Outcome,
-    /// Time with a sum of none, one, and several in the cluster.
-    controllers: [Span; 3],
-    /// The same as each site's monitor shows it.
+    metrics: Metrics,
+    state: FinalState,
+    no_controller: Span,
+    /// Time for which each site's monitoring saw no, one and several controllers.
     shown: BTreeMap<Arc<str>, [Span; 3]>,
-    recovery: Option<Span>,
-    /// Whether a broker's session ended against its will, and whether another controller was elected.
-    expired: bool,
-    elected: bool,
-    /// Laws that were broken, with what happened.
-    broken: Vec<(&'static str, String)>,
+    session_expired: bool,
+    controller_changed: bool,
+    violations: Vec<(Law, String)>,
 }
 
 impl Ended {
-    /// Runs the scenario to its end, past broken laws.
+    /// Runs the scenario to its end, past violations.
     pub(super) fn of(scenario: &Arc<Scenario>, seed: u64) -> Self {
-        let schedule = Schedule::draw(scenario, seed);
-        let run = Run::new(scenario.clone(), seed, &schedule).beyond_violations();
-        let start = Instant::ZERO + scenario.phases.warm_up;
-        let mut shown = Shown::default();
-        let finished =
-            run.finish(&mut |seen: &Observed| shown.observe(seen, start), &mut |_| ControlFlow::Continue(()));
+        let run = Run::new(scenario.clone(), seed, &Schedule::draw(scenario, seed)).beyond_violations();
+        let (start, mut shown, mut recorder) = (run.start(), Shown::default(), Recorder::new(scenario));
+        let mut observe = |seen: &Observed| {
+            shown.observe(seen, start);
+            recorder.observe(seen);
+        };
+        let finished = run.finish(&mut observe, &mut |_| ControlFlow::Continue(()));
+        let (answer, judgement) = (Answer::new(scenario, &finished, recorder), &finished.judgement);
         Self {
-            outcome: Outcome::of(&finished),
-            controllers: finished.judgement.controllers,
-            expired: finished.judgement.coverage.session_expired,
-            elected: finished.judgement.coverage.controller_changed,
+            metrics: answer.metrics(),
+            state: FinalState::of(judgement),
+            no_controller: answer.impact.no_controller,
             shown: shown.finish(finished.outcome.ended, start),
-            recovery: finished.judgement.recovery,
-            broken: campaign::broken(&finished).map(|(law, what)| (law, what.to_owned())).collect(),
+            session_expired: judgement.coverage.session_expired,
+            controller_changed: judgement.coverage.controller_changed,
+            violations: judgement.broken().map(|(_, violation)| (violation.law, violation.what.clone())).collect(),
         }
     }
 }
 
-/// What the runs of one cell came to.
+/// Number of runs in which a condition occurred, and its longest total time in one run.
+#[derive(Clone, Copy, Default)]
+struct Occurrences {
+    runs: u64,
+    longest: Span,
+}
+
+impl Occurrences {
+    fn add(&mut self, time: Span) {
+        self.runs += u64::from(time > Span::ZERO);
+        self.longest = self.longest.max(time);
+    }
+}
+
+/// Results of all runs of one cell.
 #[derive(Default)]
 pub(super) struct Cell {
-    /// Runs that were finished.
-    pub(super) runs: u64,
-    outcomes: BTreeMap<Outcome, u64>,
-    /// Runs in which the sum was ever 0, and ever 2 or more, and the longest time of each.
-    none: (u64, Span),
-    several: (u64, Span),
-    /// The same for each site's monitor.
-    shown: BTreeMap<Arc<str>, [(u64, Span); 2]>,
-    /// Runs in which sessions of brokers expired, and in which a controller was elected.
-    expired: u64,
-    elected: u64,
-    slowest: Span,
-    /// Broken laws with the number of seeds and the first of them.
-    pub(super) broken: BTreeMap<&'static str, (u64, u64, String)>,
+    pub(super) tally: Tally,
+    states: BTreeMap<FinalState, u64>,
+    /// No controller, and several.
+    controllers: [Occurrences; 2],
+    /// The same as seen by each site's monitoring.
+    shown: BTreeMap<Arc<str>, [Occurrences; 2]>,
+    sessions_expired: u64,
+    controllers_changed: u64,
+    /// Violated invariants by label: number of runs, first seed and its description.
+    pub(super) violations: BTreeMap<&'static str, (u64, u64, String)>,
 }
 
 impl Cell {
     pub(super) fn add(&mut self, seed: u64, ended: Ended) {
-        self.runs += 1;
-        self.expired += u64::from(ended.expired);
-        self.elected += u64::from(ended.elected);
-        *self.outcomes.entry(ended.outcome).or_default() += 1;
-        let count = |total: &mut (u64, Span), span: Span| {
-            total.0 += u64::from(span > Span::ZERO);
-            total.1 = total.1.max(span);
-        };
-        let [none, _, several] = ended.controllers;
-        count(&mut self.none, none);
-        count(&mut self.several, several);
+        self.sessions_expired += u64::from(ended.session_expired);
+        self.controllers_changed += u64::from(ended.controller_changed);
+        *self.states.entry(ended.state).or_default() += 1;
+        self.controllers[0].add(ended.no_controller);
+        self.controllers[1].add(ended.metrics.split_brain_ns);
         for (site, [none, _, several]) in ended.shown {
             let shown = self.shown.entry(site).or_default();
-            count(&mut shown[0], none);
-            count(&mut shown[1], several);
+            shown[0].add(none);
+            shown[1].add(several);
         }
-        self.slowest = self.slowest.max(ended.recovery.unwrap_or(Span::ZERO));
-        for (law, what) in ended.broken {
-            self.broken.entry(law).or_insert((0, seed, what)).0 += 1;
+        for (law, what) in ended.violations {
+            self.violations.entry(law.label()).or_insert((0, seed, what)).0 += 1;
         }
+        self.tally.0.push((seed, ended.metrics));
     }
 
-    pub(super) fn outcomes(&self) -> String {
-        match self.outcomes.iter().next() {
-            Some((Outcome::Recovers, _)) if self.outcomes.len() == 1 => "recovers".to_owned(),
-            _ => self.outcomes.iter().map(|(outcome, n)| format!("{outcome} {n}")).collect::<Vec<_>>().join(", "),
+    /// Returns the status, the write outage, the lost records, and every other harm that occurred.
+    pub(super) fn impact(&self) -> Vec<String> {
+        let tally = &self.tally;
+        let outage = match tally.max(|run| run.write_outage_ns) {
+            Span::ZERO => "no outage".to_owned(),
+            outage => format!("outage {}", about(outage)),
+        };
+        let mut lines =
+            vec![tally.status_text(), outage, format!("{} lost", grouped(tally.max(|run| run.lost_records)))];
+        let counts = [
+            (tally.max(|run| run.failed_sends), "failed"),
+            (tally.max(|run| run.duplicates), "duplicated"),
+            (tally.max(|run| run.skipped_records), "skipped"),
+        ];
+        lines.extend(
+            counts.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!("{} {what}", grouped(*count))),
+        );
+        lines.extend((tally.count(|run| !run.recovered) > 0).then(|| "no recovery".to_owned()));
+        lines.extend(self.alarms());
+        lines
+    }
+
+    /// Returns how the runs ended and how long recovery took.
+    pub(super) fn final_state(&self) -> Vec<String> {
+        let line = |(state, runs): (&FinalState, &u64)| {
+            let slowest = self.tally.max(|run| run.recovery_ns).filter(|_| *state == FinalState::Recovered);
+            let time = slowest.map(|time| format!(" within {}", about(time))).unwrap_or_default();
+            let share = if self.states.len() > 1 { format!(" ({})", many(*runs, "run")) } else { String::new() };
+            format!("{}{time}{share}", state.text())
+        };
+        self.states.iter().map(line).chain(self.alarms()).collect()
+    }
+
+    /// Returns split brain and violations, which a recovery does not undo.
+    fn alarms(&self) -> Vec<String> {
+        let mut lines = Vec::new();
+        let split_brain = self.controllers[1].longest;
+        lines.extend((split_brain > Span::ZERO).then(|| format!("split brain {}", about(split_brain))));
+        lines.extend(
+            self.violations.contains_key(Law::Leadership.label()).then(|| "split brain in ZooKeeper".to_owned()),
+        );
+        let named: Vec<&str> = self.violations.keys().copied().take(MOST_NAMED).collect();
+        match self.violations.len() - named.len() {
+            _ if named.is_empty() => {}
+            0 => lines.push(format!("{} violated", named.join(", "))),
+            more => lines.push(format!("{} and {more} more violated", named.join(", "))),
         }
+        lines
     }
 
-    /// How many runs ended how well, the best first.
-    pub(super) fn tones(&self) -> Vec<(Tone, u64)> {
-        let mut tones: BTreeMap<Tone, u64> = BTreeMap::new();
-        for (outcome, runs) in &self.outcomes {
-            *tones.entry(outcome.tone()).or_default() += runs;
-        }
-        tones.into_iter().collect()
+    /// Returns how often the sum of ActiveControllerCount was not 1.
+    pub(super) fn controllers(&self) -> Vec<String> {
+        sums(self.controllers)
     }
 
-    /// How well the worst of them ended.
-    pub(super) fn tone(&self) -> Tone {
-        self.outcomes.keys().map(|outcome| outcome.tone()).max().unwrap_or_default()
+    /// Returns the same for each site's monitoring.
+    pub(super) fn monitors(&self) -> Vec<String> {
+        self.shown.iter().map(|(site, shown)| format!("{site}: {}", sums(*shown).join(", "))).collect()
     }
 
-    pub(super) fn sums(&self) -> String {
-        sums(self.none, self.several)
-    }
-
-    /// In how many runs sessions expired and a controller was elected.
-    pub(super) fn moved(&self) -> String {
-        let part = |what: &str, runs: u64| (runs > 0).then(|| format!("{what} in {runs}"));
-        let parts: Vec<String> =
-            [part("sessions", self.expired), part("controller", self.elected)].into_iter().flatten().collect();
-        if parts.is_empty() { "nothing".to_owned() } else { parts.join(", ") }
-    }
-
-    /// The longest recovery.
-    pub(super) fn slowest(&self) -> String {
-        about(self.slowest)
-    }
-
-    /// What each site's monitor shows, with this between two sites.
-    pub(super) fn shown(&self, between: &str) -> String {
-        let sites = self.shown.iter().map(|(site, [none, several])| format!("{site}: {}", sums(*none, *several)));
-        sites.collect::<Vec<_>>().join(between)
+    /// Returns in how many runs broker sessions expired and the controller changed.
+    pub(super) fn elections(&self) -> Vec<String> {
+        let counts = [("sessions expired", self.sessions_expired), ("new controller", self.controllers_changed)];
+        let lines =
+            counts.iter().filter(|(_, runs)| *runs > 0).map(|(what, runs)| format!("{what} in {}", many(*runs, "run")));
+        or(lines.collect(), "none")
     }
 }
 
-/// `0 in 21, up to 3s; 2 in 4, up to 6s`: in how many runs, and the longest in one.
-fn sums(none: (u64, Span), several: (u64, Span)) -> String {
-    let part = |what: &str, (runs, longest): (u64, Span)| match runs {
-        0 => None,
-        _ => Some(format!("{what} in {runs}, up to {}", about(longest))),
-    };
-    let parts: Vec<String> = [part("0", none), part("2", several)].into_iter().flatten().collect();
-    if parts.is_empty() { "always 1".to_owned() } else { parts.join("; ") }
+/// Formats `no controller in 1 run (max 186 ms)` and the same for two controllers.
+fn sums(occurrences: [Occurrences; 2]) -> Vec<String> {
+    let named = ["no controller", "two controllers"].into_iter().zip(occurrences).filter(|(_, it)| it.runs > 0);
+    let lines = named.map(|(what, it)| format!("{what} in {} (max {})", many(it.runs, "run"), about(it.longest)));
+    or(lines.collect(), "always 1")
+}
+
+fn or(lines: Vec<String>, otherwise: &str) -> Vec<String> {
+    if lines.is_empty() { vec![otherwise.to_owned()] } else { lines }
 }
 
 /// Adds up how long each site's monitor shows a sum of 0, 1, or more.

@@ -1,70 +1,63 @@
-//! The table of outcomes as a page.
+//! The table of outcomes as an HTML report.
 
-use models::time::Span;
-use replay::story::many;
-use scenarios::units::show_span;
+use scenarios::units::show_duration;
 
-use super::Row;
 use super::cell::Cell;
-use crate::page::sheet::{self, Grid, Part, Sheet, Tone};
+use super::table::{ASPECTS, Aspect, Table};
+use crate::cli::tally::{self, severity};
+use crate::page::Command;
+use crate::page::sheet::{self, Grid, Part, Row, Sheet};
+use crate::report::answer::Status;
 
-/// The first table.
-const OUTCOMES: &str = "How it ends, when every deadline has passed";
-
-/// More broken laws of a cell are counted, not named.
-const MOST_LAWS: usize = 3;
-
-/// The page of a table that was made with so many seeds a cell.
-pub(super) fn html(name: &str, lengths: &[Span], table: &[Row], seeds: u64) -> String {
-    let grid = |title: &str, cell: fn(&Cell) -> sheet::Cell| {
-        let cell = |one: &Cell| match one.runs {
-            0 => sheet::Cell { text: "not run".to_owned(), ..sheet::Cell::default() },
-            runs if runs < seeds => sheet::Cell { text: format!("{}\n({runs} runs)", cell(one).text), ..cell(one) },
-            _ => cell(one),
-        };
-        let rows = table.iter().map(|(variant, cells)| sheet::Row {
-            name: variant.to_string(),
-            // Said once, in the first table.
-            about: if title == OUTCOMES { variant.text().to_owned() } else { String::new() },
-            cells: cells.iter().map(cell).collect(),
-        });
-        Part::Grid(Grid {
-            title: title.to_owned(),
-            corner: "after a cut of",
-            head: lengths.iter().map(|cut| show_span(*cut)).collect(),
-            rows: rows.collect(),
-        })
-    };
-    let cells = || table.iter().flat_map(|(_, cells)| cells).filter(|cell| cell.runs > 0);
-    let sound = cells().filter(|cell| cell.tone() == Tone::Good).count();
-    let broken = cells().any(|cell| !cell.broken.is_empty());
+/// Renders the table.
+pub(super) fn html(table: &Table) -> String {
+    let [impact, others @ ..] = &ASPECTS;
+    let mut parts = vec![grid(table, impact, true), causes(table)];
+    parts.extend(others.iter().map(|aspect| grid(table, aspect, false)));
+    let worst = table.cells().max_by_key(|placed| severity(placed.worst));
+    let command = worst.map(|it| Command { what: "Repeat the worst run", text: table.command(&it, it.seed) });
     sheet::html(&Sheet {
-        title: format!("What becomes of {name} after a cut of the WAN"),
-        verdict: format!(
-            "It recovers by itself in {sound} of {} cells, {} each.",
-            cells().count(),
-            many(seeds, "seed")
-        ),
-        clean: !broken,
-        parts: vec![
-            grid(OUTCOMES, |cell| sheet::Cell { text: cell.outcomes(), tone: cell.tone(), runs: cell.tones() }),
-            grid("Sum of ActiveControllerCount over the brokers that run", |cell| {
-                plain(cell.sums().replace("; ", "\n"))
-            }),
-            grid("The same as each site's monitor shows it", |cell| plain(cell.shown("\n"))),
-            grid("Runs in which sessions expired, and in which a controller was elected", |cell| {
-                plain(cell.moved().replace(", ", "\n"))
-            }),
-            grid("Longest time from the heal until every liveness law holds", |cell| plain(cell.slowest())),
-            grid("Laws broken", |cell| {
-                let some = cell.broken.iter().take(MOST_LAWS).map(|(law, (runs, ..))| format!("{law} in {runs}"));
-                let more = cell.broken.len().saturating_sub(MOST_LAWS);
-                let laws: Vec<String> = some.chain((more > 0).then(|| format!("and {more} more"))).collect();
-                let tone = if laws.is_empty() { Tone::Good } else { Tone::Bad };
-                sheet::Cell { text: laws.join("\n"), tone, runs: Vec::new() }
-            }),
-        ],
-        commands: Vec::new(),
+        title: format!("Network partitions and site failures: {}", table.subject),
+        verdict: table.verdict().join("\n"),
+        clean: worst.is_some_and(|placed| placed.worst.status != Status::Fail),
+        parts,
+        commands: command.into_iter().collect(),
+    })
+}
+
+/// Renders one aspect. Only the first grid `describes` the variants.
+fn grid(table: &Table, aspect: &Aspect, describes: bool) -> Part {
+    let cell = |cell: &Cell| {
+        let text = table.lines(aspect, cell).join("\n");
+        match cell.tally.status().filter(|_| aspect.is_coloured) {
+            Some(status) => sheet::Cell { text, tone: tally::tone(status), runs: cell.tally.tones() },
+            None => plain(text),
+        }
+    };
+    let rows = table.rows.iter().map(|(case, cells)| Row {
+        name: case.name.clone(),
+        about: if describes { case.text.clone() } else { String::new() },
+        cells: cells.iter().map(cell).collect(),
+    });
+    Part::Grid(Grid {
+        title: aspect.title.to_owned(),
+        corner: "variant and duration",
+        head: table.durations.iter().map(|duration| show_duration(*duration)).collect(),
+        rows: rows.collect(),
+    })
+}
+
+fn causes(table: &Table) -> Part {
+    let rows = table.worst_cells().map(|placed| Row {
+        name: placed.name(),
+        about: String::new(),
+        cells: vec![plain(placed.worst.headline.clone()), plain(placed.cell.tally.cause_lines().join("\n"))],
+    });
+    Part::Grid(Grid {
+        title: "Causes, in the worst cell of each variant".to_owned(),
+        corner: "cell",
+        head: vec!["worst effect".to_owned(), "causes".to_owned()],
+        rows: rows.collect(),
     })
 }
 
