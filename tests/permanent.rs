@@ -94,6 +94,10 @@ fn forever_is_refused_where_it_has_no_meaning() {
         ("{at: 1s, for: forever, fault: restart, process: broker1}".to_owned(), "cannot be permanent"),
         (format!("{{id: x, at: 1s, {kill}}}, {{after: x, {kill}}}"), "`x` is permanent"),
         (format!("{{at: 31s, {kill}}}"), "begins at 31s, after the fault phase"),
+        (
+            "{at: 1s, fault: kill, process: broker1}".to_owned(),
+            "is missing; expected a duration such as 60s, or `forever`",
+        ),
         ("{at: 1s, for: ever, fault: kill, process: broker1}".to_owned(), "or `forever`"),
     ] {
         let error = parse("three-zones", &faults, "").unwrap_err();

@@ -371,7 +371,7 @@ fn a_broken_cell_of_outcomes_comes_with_a_command_that_shows_it() {
     let command = command.split('`').next().expect("it ends");
     let shown = Command::new("sh").current_dir(folder.path()).args(["-c", command]).output().expect("Unix has it");
     assert_eq!(shown.status.code(), Some(1), "{command}: {}", errors(&shown));
-    assert!(text(&shown).contains("BROKEN Z-LEADERSHIP"), "{command}: {}", text(&shown));
+    assert!(text(&shown).contains("Z-LEADERSHIP violated"), "{command}: {}", text(&shown));
 }
 
 #[test]
@@ -492,7 +492,7 @@ fn two_releases_of_one_cluster_are_compared_without_a_file() {
     let refused = compare("kraft-stretch-cluster", &["--second-version", "2.8"]);
     assert!(
         errors(&refused)
-            .contains("--second-version: `2.8` is not valid; expected `fixed`, or a release of Kafka from 3.6"),
+            .contains("--second-version 2.8.2: `2.8.2` is not valid; expected `fixed`, or a release of Kafka from 3.6"),
         "{}",
         errors(&refused)
     );

@@ -103,6 +103,8 @@ fn outcomes_marks_a_split_brain_in_its_first_table() {
 fn outcomes_covers_three_zones_and_a_witness() {
     let (_, zones) = typed("outcomes three-zones --variant power-loss-zone-b --cut forever --seeds 1");
     assert_contains(&zones, &["| power-loss-zone-b | ", "0 lost", "recovers within"]);
+    let (_, isolated) = typed("outcomes three-zones --variant isolate-zone-b --cut forever --seeds 1");
+    assert_contains(&isolated, &["outage at least "]);
     let (_, witness) = typed("outcomes two-sites-witness --variant link-dc1-dc2 --cut 2m --seeds 1");
     assert_contains(&witness, &["| link-dc1-dc2 | DEGRADED; outage 2 min"]);
     let (status, printed) = typed("outcomes three-zones --variant isolate-zone-x");

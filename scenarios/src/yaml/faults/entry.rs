@@ -267,11 +267,12 @@ fn read_length(kind: &Kind, fields: &mut Fields<'_>) -> Option<Span> {
 
 /// Reads a required `for`: a span or `forever`.
 fn read_duration(fields: &mut Fields<'_>) -> Span {
-    let duration = fields.required("for").and_then(|item| {
-        let expected = format!("{}, or `{PERMANENT}`", units::expected_span(item.text(units::SPAN)?));
-        item.parsed(&expected, units::parse_duration)
-    });
-    duration.unwrap_or_default()
+    let Some(item) = fields.optional("for") else {
+        fields.item().error(format!("field `for` is missing; expected a duration such as 60s, or `{PERMANENT}`"));
+        return Span::ZERO;
+    };
+    let expected = item.text(units::SPAN).map(|text| format!("{}, or `{PERMANENT}`", units::expected_span(text)));
+    expected.and_then(|expected| item.parsed(&expected, units::parse_duration)).unwrap_or_default()
 }
 
 /// Explains the length of a restart, most of which the file does not show. Empty for other faults.

@@ -16,7 +16,7 @@ pub(super) fn html(comparison: &Comparison) -> String {
     let mut verdict =
         vec![format!("{status}  {passed} of {} variants pass on {}", outcomes.len(), many(comparison.seeds, "seed"))];
     verdict.extend(comparison.schedule().into_iter().map(|fault| format!("Schedule: {fault}")));
-    verdict.extend(comparison.not_simulated().into_iter().map(|gap| format!("Not simulated: {gap}")));
+    verdict.extend(comparison.caveats());
     let mut parts = vec![summary(outcomes)];
     parts.extend((!comparison.settings.is_empty()).then(|| settings(comparison)));
     parts.push(causes(outcomes));

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use models::time::Span;
 use replay::story::{about, grouped};
-use scenarios::schedule::Schedule;
+use scenarios::schedule::{Planned, Schedule};
 use scenarios::settings;
 use serde_json::{Value, json};
 
@@ -67,11 +67,15 @@ impl Comparison {
         fixed.map(|timed| text::fault(timed, scenario)).chain(random).collect()
     }
 
-    /// Returns the settings of any variant that are not simulated and could change the result.
-    pub(super) fn not_simulated(&self) -> Vec<String> {
+    /// Returns what limits the results: settings that are not simulated, and outages that outlast the run.
+    pub(super) fn caveats(&self) -> Vec<String> {
         let mut all = Vec::new();
         for gap in self.outcomes.iter().flat_map(|outcome| answer::not_simulated(&outcome.variant.scenario)) {
-            all.extend((!all.contains(&gap)).then_some(gap));
+            let line = format!("Not simulated: {gap}");
+            all.extend((!all.contains(&line)).then_some(line));
+        }
+        if self.outcomes[0].variant.scenario.faults.iter().any(Planned::is_permanent) {
+            all.push("After a permanent fault, an outage that does not end is measured until the run ends.".to_owned());
         }
         all
     }

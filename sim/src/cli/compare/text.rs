@@ -7,8 +7,8 @@ use replay::story::many;
 use super::results::{self, Comparison, SUMMARY};
 use crate::compare::FEWEST_SEEDS;
 
-/// Widest row of the table of settings. Beyond it, each variant gets a line of its own.
-const WIDEST: usize = 120;
+/// Widest value in the table of settings. A setting with a longer one gets a line for each variant.
+const WIDEST_VALUE: usize = 40;
 
 /// Writes what was run, the settings that differ, the results with their causes, and the differences.
 pub(super) fn write(comparison: &Comparison, out: &mut impl Write) -> io::Result<()> {
@@ -28,7 +28,7 @@ pub(super) fn write(comparison: &Comparison, out: &mut impl Write) -> io::Result
     )?;
     let rows = outcomes.iter().map(|it| row(&it.variant.name, it.summary()));
     table(&[row("", SUMMARY.map(str::to_owned))].into_iter().chain(rows).collect::<Vec<_>>(), 2, out)?;
-    comparison.not_simulated().iter().try_for_each(|gap| writeln!(out, "  Not simulated: {gap}"))?;
+    comparison.caveats().iter().try_for_each(|caveat| writeln!(out, "  {caveat}"))?;
 
     for outcome in outcomes {
         let Some((seed, worst)) = outcome.tally.worst() else { continue };
@@ -58,15 +58,18 @@ fn settings(comparison: &Comparison, out: &mut impl Write) -> io::Result<()> {
     }
     writeln!(out, "\nSettings that differ")?;
     let names: Vec<String> = comparison.outcomes.iter().map(|outcome| outcome.variant.name.clone()).collect();
-    let room = WIDEST / (names.len() + 1);
     let rows = comparison
         .settings
         .iter()
         .map(|it| row(&it.key, it.values.iter().map(|it| it.as_deref().unwrap_or("-").to_owned())));
-    let fits = |row: &Vec<String>| row[1..].iter().chain(&names).all(|value| value.chars().count() <= room);
-    let (short, long): (Vec<_>, Vec<_>) = rows.partition(fits);
+    let (short, long): (Vec<_>, Vec<_>) =
+        rows.partition(|row| row[1..].iter().all(|value| value.chars().count() <= WIDEST_VALUE));
     if !short.is_empty() {
-        table(&[vec![row("", names.clone())], short].concat(), usize::MAX, out)?;
+        let by_setting = [vec![row("", names.clone())], short].concat();
+        let by_variant: Vec<Vec<String>> =
+            (0..=names.len()).map(|column| by_setting.iter().map(|row| row[column].clone()).collect()).collect();
+        // The shorter of the two lists goes across.
+        table(if by_variant.len() > by_setting.len() { &by_variant } else { &by_setting }, usize::MAX, out)?;
     }
     for row in long {
         writeln!(out, "  {}", row[0])?;

@@ -67,6 +67,8 @@ impl FinalState {
 pub(super) struct Ended {
     metrics: Metrics,
     state: FinalState,
+    /// Whether the longest stall had not ended when its producer or the run stopped.
+    is_outage_open: bool,
     no_controller: Span,
     /// Time for which each site's monitoring saw no, one and several controllers.
     shown: BTreeMap<Arc<str>, [Span; 3]>,
@@ -89,6 +91,7 @@ impl Ended {
         Self {
             metrics: answer.metrics(),
             state: FinalState::of(judgement),
+            is_outage_open: answer.impact.worst_stall().is_some_and(|stall| !stall.resumed),
             no_controller: answer.impact.no_controller,
             shown: shown.finish(finished.outcome.ended, start),
             session_expired: judgement.coverage.session_expired,
@@ -117,6 +120,7 @@ impl Occurrences {
 pub(super) struct Cell {
     pub(super) tally: Tally,
     states: BTreeMap<FinalState, u64>,
+    is_outage_open: bool,
     /// No controller, and several.
     controllers: [Occurrences; 2],
     /// The same as seen by each site's monitoring.
@@ -132,6 +136,7 @@ impl Cell {
         self.sessions_expired += u64::from(ended.session_expired);
         self.controllers_changed += u64::from(ended.controller_changed);
         *self.states.entry(ended.state).or_default() += 1;
+        self.is_outage_open |= ended.is_outage_open;
         self.controllers[0].add(ended.no_controller);
         self.controllers[1].add(ended.metrics.split_brain_ns);
         for (site, [none, _, several]) in ended.shown {
@@ -150,6 +155,7 @@ impl Cell {
         let tally = &self.tally;
         let outage = match tally.max(|run| run.write_outage_ns) {
             Span::ZERO => "no outage".to_owned(),
+            outage if self.is_outage_open => format!("outage at least {}", about(outage)),
             outage => format!("outage {}", about(outage)),
         };
         let mut lines =
