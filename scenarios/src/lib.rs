@@ -22,6 +22,7 @@ pub mod import;
 mod join;
 pub mod library;
 mod librdkafka;
+mod limits;
 pub mod mirror;
 pub mod monitoring;
 pub mod nearest;

@@ -48,8 +48,9 @@ pub struct Scenario {
     /// How long a process takes from its start until it does anything: the least and the greatest, drawn uniformly. It is
     /// the time of a JVM to load, and adds to every start, the first included.
     pub start_up: (Span, Span),
-    /// Shortest and longest time from restarting a broker until it runs, for loading the JVM and the logs. It replaces
-    /// `start_up` for brokers and combined KRaft nodes. The first start is not affected, so the warm-up need not grow.
+    /// Shortest and longest time from restarting a broker until it runs, for loading the JVM and the logs. It applies
+    /// to brokers and combined KRaft nodes, unless `start_up` is longer. The first start is not affected, so the warm-up
+    /// need not grow.
     #[serde(default)]
     pub broker_start_up: Option<(Span, Span)>,
     /// The kernels' TCP.
@@ -231,7 +232,8 @@ impl Scenario {
 
     /// Returns the shortest and longest time that a restarted broker takes to start.
     pub fn broker_restart_time(&self) -> (Span, Span) {
-        self.broker_start_up.unwrap_or(self.start_up)
+        let (low, high) = self.broker_start_up.unwrap_or_default();
+        (low.max(self.start_up.0), high.max(self.start_up.1))
     }
 
     /// Whether any of its clusters is in KRaft mode.

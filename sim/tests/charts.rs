@@ -89,7 +89,7 @@ fn a_folder_stands_for_the_files_in_it() {
     assert!(text(&import(folder.path(), "/nowhere", &["."])).contains("host: kafka"));
     write("compose.yaml", "services: {kafka: {image: 'apache/kafka:${TAG}'}}\n");
     write("prod.env", "TAG=3.8.1\n");
-    assert!(text(&import(folder.path(), "/nowhere", &[".", "prod.env"])).contains("Kafka 3.8.1 runs"));
+    assert!(text(&import(folder.path(), "/nowhere", &[".", "prod.env"])).contains("Kafka 3.8.1 with"));
 }
 
 #[test]

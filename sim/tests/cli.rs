@@ -202,7 +202,7 @@ fn an_imported_cluster_is_a_scenario_like_any_other() {
     // Kafka's own folder has many files that configure something else.
     std::fs::write(folder.path().join("log4j.properties"), "log4j.rootLogger=INFO\n").expect("a file can be written");
     let whole = run(&["import", "*.properties", "--sites", "2", "-o", "whole.yaml"]);
-    assert!(whole.contains("left out, since") && whole.contains("log4j.properties"), "{whole}");
+    assert!(whole.contains("Skipped (not a broker") && whole.contains("log4j.properties"), "{whole}");
     let light = ["--topics", "1", "--rate", "10", "--duration", "12s"];
     assert!(run(&[&["run", "My cluster.yaml"][..], &light].concat()).contains("scenario   my-cluster"));
     let own = ["--cluster", "server.properties", "--sites", "2"];

@@ -122,6 +122,11 @@ impl<'a> Source<'a> {
         self.remark(at, Severity::Error, text);
     }
 
+    /// Reports a limit that leaves the experiment incomplete.
+    pub(super) fn give_up(&mut self, at: Position, what: impl std::fmt::Display) {
+        self.wrong(at, crate::limits::reached(what));
+    }
+
     pub(super) fn warn(&mut self, at: Position, text: impl Into<String>) {
         self.remark(at, Severity::Warning, text);
     }

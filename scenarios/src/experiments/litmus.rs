@@ -268,8 +268,12 @@ fn engine(source: &mut Source<'_>, document: &Node, now: Span, line: Option<usiz
                 let interval = values.get("CHAOS_INTERVAL").and_then(|text| seconds(text)).unwrap_or(INTERVAL);
                 let interval = if REPEATED.contains(&name.as_str()) { interval } else { duration };
                 let interval = interval.max(Span::from_secs(1));
-                let rounds = duration.as_ns().div_ceil(interval.as_ns()).clamp(1, MAX_ROUNDS);
-                for at in (0..rounds).map(|round| now + interval * round) {
+                let rounds = duration.as_ns().div_ceil(interval.as_ns());
+                if rounds > MAX_ROUNDS {
+                    let what = format_args!("only the first {MAX_ROUNDS} of {rounds} rounds are imported");
+                    source.give_up(place(experiment), what);
+                }
+                for at in (0..rounds.clamp(1, MAX_ROUNDS)).map(|round| now + interval * round) {
                     let until = Some(at + deed.length.unwrap_or(duration));
                     let hit = |effect: &Effect| {
                         let Effect { fault, whom, toward } = effect.clone();

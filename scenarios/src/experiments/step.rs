@@ -56,6 +56,12 @@ pub struct Step {
 }
 
 impl Step {
+    /// Creates the step for a limit at which reading gave up. It is an error, since the experiment is incomplete.
+    pub(crate) fn gave_up(line: usize, text: String) -> Self {
+        let remarks = vec![Remark { severity: Severity::Error, text }];
+        Self { line, words: String::new(), verdict: Verdict::Aside, remarks }
+    }
+
     /// Says how what is taken differs.
     pub(crate) fn differs(&mut self, text: &str) {
         match &mut self.verdict {
@@ -203,7 +209,8 @@ impl Experiment {
         self.steps = steps;
         self.hits.sort_by_key(|hit| (hit.at, hit.line));
         // Whoever is not told by a step of his own is told by the first one of his line.
-        let told: BTreeSet<(usize, &str)> = self.steps.iter().map(|step| (step.line, step.words.as_str())).collect();
+        let with_words = self.steps.iter().filter(|step| !step.words.is_empty());
+        let told: BTreeSet<(usize, &str)> = with_words.map(|step| (step.line, step.words.as_str())).collect();
         for hit in &mut self.hits {
             if !told.contains(&(hit.line, hit.words.as_str()))
                 && let Some((_, words)) = told.range((hit.line, "")..(hit.line + 1, "")).next()

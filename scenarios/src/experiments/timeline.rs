@@ -12,7 +12,7 @@ use super::step::{FIRST_OF, Hit, ONE_OF, Pick, Whom};
 use crate::fault::Fault;
 
 /// Most faults of an experiment. Many are one in the schedule, where two ways of a line were cut by two commands.
-const MAX_HITS: usize = 50_000;
+pub(super) const MAX_HITS: usize = 50_000;
 
 /// How long something lasts that is undone with no time in between: what ran meanwhile is nobody's business here.
 const MEANWHILE: Span = Span::from_secs(60);
@@ -34,6 +34,8 @@ pub(super) struct Timeline {
     pub words: String,
     /// Time was taken to go by that the file does not tell.
     pub assumed: bool,
+    /// Line of the first fault that did not fit within [`MAX_HITS`].
+    pub overflow: Option<usize>,
     hits: Vec<Hit>,
     /// Those that last, by whose state they belong to.
     open: BTreeMap<String, Vec<usize>>,
@@ -68,6 +70,7 @@ impl Timeline {
         }
         for effect in effects.into_iter().flatten() {
             if self.hits.len() >= MAX_HITS {
+                self.overflow.get_or_insert(line);
                 break;
             }
             open.push(self.hits.len());
@@ -151,6 +154,8 @@ impl Timeline {
     pub(super) fn once(&mut self, effect: Effect, duration: Span, line: usize) {
         if self.hits.len() < MAX_HITS {
             self.hits.push(effect.chosen().into_hit(line, &self.words, self.now, Some(self.now + duration)));
+        } else {
+            self.overflow.get_or_insert(line);
         }
     }
 

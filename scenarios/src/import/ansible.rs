@@ -18,6 +18,7 @@ use super::setup::{self, Origin, Stored, Text, paths, shell};
 use super::several::{File, Files};
 use super::source::Source;
 use super::{Beside, Findings, Place, jinja, kraft, programs};
+use crate::limits::Limits;
 
 /// How often variables are put into variables.
 const ROUNDS: usize = 4;
@@ -94,10 +95,18 @@ pub(super) fn read(
     };
     let brokers = seen_by(files.brokers).brokers(&played, findings);
     let ensemble = seen_by(files.ensembles).ensemble(&brokers, &played, findings);
+    for (text, origin) in loaded.limits().take() {
+        findings.assume(Place { file: &origin.file, line: origin.line }, text);
+    }
     Some((brokers, ensemble))
 }
 
 impl Deployment<'_> {
+    /// Returns the log of limits that this deployment has reached.
+    pub(super) fn limits(&self) -> &Limits<Origin> {
+        &self.inventory.limits
+    }
+
     /// With the variables that the roles of these files see.
     pub(super) fn seen_by(loaded: &Loaded, of_roles: &[&str]) -> Self {
         let (mut inventory, files) = (loaded.inventory.clone(), loaded.variables_for(of_roles));
@@ -292,10 +301,14 @@ impl Deployment<'_> {
     /// A template as a machine gets it.
     pub(super) fn rendered(&self, (file, text): &(&str, impl AsRef<str>), context: &Value) -> Text {
         let (text, first) = (text.as_ref(), Origin::new(file, 1));
-        let Some((filled, numbers)) = jinja::fill(&self.environment, text, context) else {
+        let limit = |line, what: &str| self.limits().reach(first.at(line), what);
+        let Some((filled, numbers)) = jinja::fill(&self.environment, text, context, &limit) else {
             return Text::standing(text, &first);
         };
         let mut filled = Text::numbered(&filled, |index| first.at(numbers.get(index).copied().unwrap_or(index + 1)));
+        if filled.has_gap {
+            limit(1, &Text::limit());
+        }
         for line in filled.lines.iter_mut().filter(|line| line.text.trim_end().ends_with('=')) {
             // Nothing is known of what stands there, rather than that there is nothing.
             let written = text.lines().nth(line.origin.line.saturating_sub(1)).and_then(|it| it.split_once('='));

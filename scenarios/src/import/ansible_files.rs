@@ -3,9 +3,11 @@
 use std::collections::BTreeMap;
 
 use super::inventory::{self, Inventory, Variables};
+use super::setup::Origin;
 use super::several::Files;
 use super::{Beside, Findings, Place, is_yaml, jinja, project, tasks};
 use crate::experiments::document::as_meant;
+use crate::limits::Limits;
 use crate::yaml::node::{self, Node, Value as Held};
 
 /// Most roles that are followed from those of the templates.
@@ -87,9 +89,14 @@ impl Loaded {
         let playbooks: Vec<String> = loaded.playbooks.iter().map(|(file, _)| file.clone()).collect();
         inventories.extend(playbooks.iter().map(String::as_str));
         let mut paths = of_inventory(&loaded.inventory, &inventories);
-        paths.extend(of_roles(&templates, beside));
+        paths.extend(of_roles(&templates, beside, loaded.limits()));
         paths.into_iter().chain(of_plays).for_each(|path| loaded.look_at(&path, beside));
         loaded
+    }
+
+    /// Returns the log of limits that this deployment has reached.
+    pub(super) fn limits(&self) -> &Limits<Origin> {
+        &self.inventory.limits
     }
 
     /// Whether the files tell of a deployment.
@@ -100,20 +107,20 @@ impl Loaded {
     /// Says which files were read that nobody named, and which could not be.
     pub(super) fn tell(&self, findings: &mut Findings) {
         for (file, (line, why)) in &self.unread {
-            findings.assume(Place { file, line: *line }, format!("the variables of this file are left out: {why}"));
+            findings.assume(Place { file, line: *line }, format!("skipping the variables in this file: {why}"));
         }
         let mut names: Vec<&str> =
             self.found.iter().filter(|(_, all)| !all.is_empty()).map(|(path, _)| path.as_str()).collect();
         names.dedup();
         if let Some(file) = names.first() {
-            let text = format!("variables of {} count too, as for Ansible", names.join(", "));
+            let text = format!("variables of {} are included, as Ansible would", names.join(", "));
             findings.assume(Place { file, line: 1 }, text);
         }
     }
 
     /// Reads the variables of the role that a file is of; whether any are new.
     pub(super) fn add_role(&mut self, file: &str, beside: Beside<'_>) -> bool {
-        self.add(&of_roles(&[file], beside), beside)
+        self.add(&of_roles(&[file], beside, self.limits()), beside)
     }
 
     /// The same of the files that a play names.
@@ -178,7 +185,7 @@ fn of_inventory(inventory: &Inventory, files: &[&str]) -> Vec<String> {
 }
 
 /// Where variables of the roles of templates may stand, and of the roles that these depend on or include.
-fn of_roles(templates: &[&str], beside: Beside<'_>) -> Vec<String> {
+fn of_roles(templates: &[&str], beside: Beside<'_>, limits: &Limits<Origin>) -> Vec<String> {
     // A role is known by a file in one of its folders.
     let mut roles: Vec<String> = templates.iter().map(|of| path(of, "../meta/main")).collect();
     let mut paths = Vec::new();
@@ -196,6 +203,9 @@ fn of_roles(templates: &[&str], beside: Beside<'_>) -> Vec<String> {
             roles.extend(other.filter(|other| !roles.contains(other)));
         }
         paths.extend(main("defaults").into_iter().chain(main("vars")));
+    }
+    if let Some(file) = templates.first().filter(|_| roles.len() > MAX_ROLES) {
+        limits.reach(Origin::new(file, 1), format_args!("only the variables of the first {MAX_ROLES} roles are read"));
     }
     paths
 }

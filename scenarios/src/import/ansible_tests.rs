@@ -61,7 +61,7 @@ fn templates_are_filled_in_for_each_machine_of_an_inventory() {
     let expected = "11 log1@a, 12 log2@b, 13 log3@b | zoo1 zoo2 zoo3 | 3 | 2.8.1";
     let found = read(&[inventory, template], &[defaults]).unwrap();
     assert_eq!(shape(&found), expected);
-    assert_eq!(found.assumptions.iter().filter(|it| it.text.contains("defaults/main.yml count")).count(), 1);
+    assert_eq!(found.assumptions.iter().filter(|it| it.text.contains("defaults/main.yml are included")).count(), 1);
     assert_eq!(shape(&read(&[template, defaults, inventory], &[]).unwrap()), expected);
     // The machines' variables lie beside the inventory.
     let group = ("prod/group_vars/kafka.yml", "replicas: 2\nport: '{{ base + 92 }}'\nbase: 9000\n");
@@ -147,7 +147,7 @@ fn machines_may_say_themselves_that_brokers_run_there() {
     let imported = read(&[inventory, template], &[]).unwrap();
     assert_eq!(shape(&imported), "4 a@site, 5 b@site | zoo | 1 | fixed");
     let said = imported.remarks().join("\n");
-    assert!(said.contains("server.properties.j2:2: `zookeeper.connect=` stands there twice"), "{said}");
+    assert!(said.contains("server.properties.j2:2: `zookeeper.connect=` is repeated"), "{said}");
 }
 
 #[test]

@@ -136,7 +136,10 @@ fn defaults(source: &Source, version: Option<Version<KafkaRelease>>, findings: &
         changed.filter(|(then, now)| then != now && source.option(then.0).is_none() && !release.lacks(then.0));
     let changed: Vec<String> = changed.map(|((name, then), _)| format!("`{name}` {then}")).collect();
     if !changed.is_empty() {
-        let text = format!("the defaults of Kafka {release}, whose protocol is set: {}", changed.join(", "));
+        let text = format!(
+            "the defaults of Kafka {release}, to match `inter.broker.protocol.version`: {}",
+            changed.join(", ")
+        );
         findings.assume(source.place(PROTOCOL), text);
     }
     config
@@ -226,7 +229,7 @@ pub(super) fn read_connect(source: &Source, findings: &mut Findings) -> Vec<Endp
         return Vec::new();
     };
     if is_open(&property.value) {
-        findings.assume(place, "`zookeeper.connect` is filled in by the deployment; all servers are taken");
+        findings.assume(place, "`zookeeper.connect` is a placeholder; using all ZooKeeper servers");
         return Vec::new();
     }
     // The chroot makes no difference to the model.

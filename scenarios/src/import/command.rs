@@ -1,6 +1,7 @@
 //! What the command of a container says: the program that it starts, and how a shell configures that.
 
 use super::variables::{self, fill};
+use super::written::MOST;
 
 /// What starts a server, whatever a shell does before.
 const SERVERS: &[&str] = &[
@@ -27,9 +28,6 @@ const TOOLS: &[&str] = &[
     "connect-distributed",
     "connect-standalone",
 ];
-
-/// Most variables and options of a command.
-const MOST: usize = 1_000;
 
 /// Whether a server is started.
 pub(super) fn starts_server(command: &str) -> bool {

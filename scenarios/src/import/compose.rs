@@ -214,7 +214,7 @@ impl<'a> Reader<'a, '_> {
                     variables.push((name, fill(&value, &self.variables), named.at.line));
                 }),
                 None => {
-                    let text = format!("`{path}` cannot be read; its variables are left out");
+                    let text = format!("`{path}` cannot be read; skipping its variables");
                     self.findings.assume(Place { file: self.project.name(), line: named.at.line }, text);
                 }
             }

@@ -97,7 +97,7 @@ impl ConfigMaps {
             let others = others.into_iter().map(|node| Document { file, node });
             let told = others.filter(|other| other.node.text("kind") == Some("ConfigMap"));
             let Some(map) = told.filter_map(|other| read(&other)).find(|map| map.name == name) else { return };
-            let text = format!("the config map `{name}` is taken from another manifest beside it");
+            let text = format!("the config map `{name}` comes from another manifest in the same directory");
             findings.assume(Place { file, line: pod.at.line }, text);
             self.0.push(map);
         }

@@ -34,13 +34,19 @@ pub(super) fn read(
 ) -> (Vec<Source>, Vec<Source>) {
     let has = |kinds: &[&str]| documents.iter().any(|document| is_kind(&document.node, kinds));
     let file = documents.first().map_or("", |document| document.file);
+    for document in documents.iter().filter(|document| is_its(&document.node)) {
+        let spec = document.node.get("spec");
+        spec.into_iter().for_each(|spec| super::strimzi::report_replicas(document.file, spec, findings));
+    }
     let mut missing = Vec::new();
     if !has(&["KRaftController", "Zookeeper"]) {
         let others = beside("./").and_then(|text| node::documents(&text).ok()).unwrap_or_default();
         missing.extend(others.into_iter().filter(|node| is_kind(node, &["KRaftController", "Zookeeper"])));
         if let Some(node) = missing.first() {
-            let text =
-                format!("the {} is taken from another manifest beside it", node.text("kind").unwrap_or_default());
+            let text = format!(
+                "the {} comes from another manifest in the same directory",
+                node.text("kind").unwrap_or_default()
+            );
             findings.assume(super::Place { file, line: 1 }, text);
         }
     }

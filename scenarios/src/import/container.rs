@@ -11,11 +11,8 @@ use super::properties::Property;
 use super::release::Named;
 use super::several::File;
 use super::source::{Source, is_open, with_variables};
-use super::{Findings, Kind, Place, kind, kind_as_written, programs, project, variables, written};
+use super::{Findings, Kind, MAX_REPLICAS, Place, kind, kind_as_written, programs, project, variables, written};
 use crate::NotSimulated;
-
-/// The most containers of one description.
-const MAX_REPLICAS: usize = 1_000;
 
 /// A container, or several that are alike.
 #[derive(Default)]
@@ -202,6 +199,9 @@ pub(super) fn sources(
 ) -> (Vec<Source>, Vec<Source>) {
     let (mut brokers, mut servers) = (Vec::new(), Vec::new());
     for container in containers {
+        if container.is_broker() || container.is_zookeeper() {
+            container.report_limits(findings);
+        }
         if container.is_broker() {
             let source = Source { is_counted: container.is_counted, ..container.broker(aliases) };
             for (ordinal, name) in container.replicas.names(&container.name).into_iter().enumerate() {
@@ -288,7 +288,8 @@ fn unsettled(containers: &[Container], findings: &mut Findings) -> Vec<Source> {
     }
     let mut brokers = Vec::new();
     for container in containers.iter().filter(is_open).filter(|_| !zookeeper.is_empty()) {
-        let text = "a broker's settings lie in its image; defaults are taken, and all ZooKeeper servers of the file";
+        let text =
+            "a broker's settings are inside its image; using the defaults and all ZooKeeper servers in this file";
         findings.assume(Place { file: &container.file, line: container.line }, text);
         let mut source = container.broker(&BTreeMap::new());
         let connect = zookeeper.join(",");
@@ -315,7 +316,7 @@ fn list_ensemble(containers: &[Container], servers: &mut [Source], findings: &mu
         listed.extend(names.into_iter().map(|name| (format!("{name}:2888:3888"), container.line)));
     }
     if let Some(first) = built {
-        let text = "ZooKeeper's settings lie in an image that is built; those of its sample are taken";
+        let text = "ZooKeeper's settings are inside a custom image; using those of zoo_sample.cfg";
         findings.assume(Place { file: &first.file, line: first.line }, text);
     }
     if listed.len() > 1 {
@@ -391,6 +392,15 @@ impl Container {
         };
         let is_tool = command::runs_tool(&self.command) || command::is_shell(&self.command) || self.replaces_entry;
         is_tool && !command::starts_server(&self.command) && !self.environment.iter().any(listens)
+    }
+
+    fn report_limits(&self, findings: &mut Findings) {
+        let place = Place { file: &self.file, line: self.line };
+        let (Replicas::FromOne(count) | Replicas::Ordinals(count)) = self.replicas;
+        findings.replicas(place, count);
+        if [&self.prepared, &self.command].iter().any(|script| script.matches('=').count() > written::MOST) {
+            findings.limit(place, format_args!("only the first {} assignments of a command are read", written::MOST));
+        }
     }
 
     /// What scripts write into the configuration, and `kafka-server-start.sh FILE --override NAME=VALUE ...`, with the container's

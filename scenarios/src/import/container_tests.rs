@@ -84,7 +84,7 @@ fn kubernetes_says_how_many_brokers_there_are() {
     let imported = read(&text);
     assert_eq!(shape(&imported), "1001@kafka-0 | 1@zk | 1");
     let remarks = imported.remarks();
-    let expected = "3 replicas are asked for, more than there are brokers; topics have 1";
+    let expected = "replication factor 1, since there are too few brokers for 3";
     assert!(remarks.iter().any(|remark| remark.contains(expected)), "{remarks:?}");
 
     let text = text.replace("DEFAULT_REPLICATION_FACTOR", "MIN_INSYNC_REPLICAS");
@@ -157,7 +157,7 @@ fn releases_know_the_modes_of_their_time() {
     // The first releases with it are not known here.
     let early = read(&kafka("3.4.1", "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS: '3@kafka:9093'"));
     assert_eq!(early.cluster.kafka.version, "3.6.0");
-    assert!(early.remarks()[0].contains("KRaft mode is not known here of 3.4.1"), "{:?}", early.remarks());
+    assert!(early.remarks()[0].contains("3.4.1, whose KRaft mode is not simulated"), "{:?}", early.remarks());
 }
 
 #[test]
@@ -230,7 +230,7 @@ fn config_maps_are_looked_for_beside_the_manifests() {
     assert!(made.contains("`settings` is made of `config/server.properties` beside it"), "{made}");
     let map = "kind: ConfigMap\nmetadata: {name: settings}\ndata:\n  server.properties: |\n    num.partitions=6\n    zookeeper.connect=zk:2181\n";
     let told = read(&|path| (path == "k8s/./").then(|| format!("kind: Service\n---\n{map}")));
-    assert!(told.contains("`settings` is taken from another manifest beside it"), "{told}");
+    assert!(told.contains("`settings` comes from another manifest in the same directory"), "{told}");
 }
 
 #[test]
@@ -416,7 +416,7 @@ fn a_resource_that_a_script_applies_is_its_cluster() {
     assert!(!super::is_setup("up.sh", &format!("{script}kubectl delete pod it-kafka-0\n")));
     let imported = imported(descriptions(&[("up.sh", script)], &|_| None, &Answers::default()));
     assert_eq!(ids(&imported), [0, 1, 2]);
-    assert!(imported.remarks().concat().contains("up.sh:9: `replicas` is filled in by the deployment; it is 3"));
+    assert!(imported.remarks().concat().contains("up.sh:9: `replicas` is a placeholder; using 3"));
 }
 
 #[test]

@@ -66,7 +66,7 @@ impl Other {
             return None;
         }
         let (Some(from), Some(to)) = (from, to.filter(|to| Some(*to) != from)) else {
-            findings.assume(place, format!("nothing says what `{}` copies, and it is left out", self.name));
+            findings.assume(place, format!("skipping `{}`: no file says what it replicates", self.name));
             return None;
         };
         // Workers that say where they live, and not what they read, may live at either end.

@@ -62,8 +62,8 @@ fn a_compose_file_with_anchors_gives_its_cluster() {
     assert_eq!(
         about_files(&imported),
         [
-            "assumed: cluster.yaml:22: Kafka 3.3.2 runs, with its known defects",
-            "assumed: cluster.yaml:12: ZooKeeper 3.6.3 runs, with its known defects",
+            "assumed: cluster.yaml:22: Kafka 3.3.2 with its known bugs",
+            "assumed: cluster.yaml:12: ZooKeeper 3.6.3 with its known bugs",
         ]
     );
 }
@@ -260,9 +260,9 @@ services:
     assert_eq!(
         about_files(&imported),
         [
-            "assumed: cluster.yaml:7: `secrets.env` cannot be read; its variables are left out",
-            "assumed: cluster.yaml:5: Kafka 3.3.2 runs, with its known defects",
-            "assumed: cluster.yaml:3: ZooKeeper 3.6.3 runs, with its known defects",
+            "assumed: cluster.yaml:7: `secrets.env` cannot be read; skipping its variables",
+            "assumed: cluster.yaml:5: Kafka 3.3.2 with its known bugs",
+            "assumed: cluster.yaml:3: ZooKeeper 3.6.3 with its known bugs",
             "assumed: cluster.yaml:8: the 2 ZooKeeper servers form an ensemble; without `server.N` lines each runs alone, and \
              splits the cluster",
         ]

@@ -77,7 +77,7 @@ impl Directory {
                 self.0.extend(strangers.iter().cloned().map(|stranger| (stranger, vec![0])));
             }
             [service] if self.0.is_empty() && free.len() > 1 => {
-                findings.assume(place, format!("{called} stands for all {} ZooKeeper servers", free.len()));
+                findings.assume(place, format!("{called} resolves to all {} ZooKeeper servers", free.len()));
                 self.0.push((service.clone(), free));
             }
             _ if !free.is_empty() && strangers.len() <= free.len() => {
@@ -102,7 +102,7 @@ impl Directory {
             _ if !self.0.is_empty() => {
                 findings.assume(
                     place,
-                    format!("{called} of `zookeeper.connect` is no server of {} and is left out", zoo.file),
+                    format!("{called} in `zookeeper.connect` is not a server in {}; skipping it", zoo.file),
                 );
             }
             _ => {

@@ -46,8 +46,6 @@ const LIKELY: &[&str] = &[
 ];
 /// Nodes of Bitnami's chart in KRaft mode that are brokers alone are numbered from here on.
 const FIRST_BROKER: usize = 100;
-/// Most nodes of a kind.
-const MAX_NODES: usize = 1_000;
 
 /// Whose chart it is.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -174,10 +172,10 @@ impl Reader<'_> {
     fn count(&self, node: Option<&Node>, names: &[&str], usual: usize, what: &str, findings: &mut Findings) -> usize {
         let told = names.iter().find_map(|name| node?.text(name)?.parse::<usize>().ok());
         if told.is_none() {
-            let text = format!("there are {usual} {what}, as many as the chart starts unless it is told otherwise");
+            let text = format!("there are {usual} {what}, the chart's default");
             findings.assume(Place { file: self.file, line: self.line }, text);
         }
-        told.unwrap_or(usual).min(MAX_NODES)
+        findings.replicas(Place { file: self.file, line: self.line }, told.unwrap_or(usual))
     }
 
     /// The options of brokers, in the order in which they count.
@@ -234,8 +232,8 @@ impl Reader<'_> {
         // Versions up to the 23rd have nodes of one kind.
         let all = self.values.get("replicaCount").filter(|_| controller.is_none()).map(|_| self.values);
         let controllers = self.count(all.or(controller), &["replicaCount"], 3, "controllers", findings);
-        let brokers =
-            broker.and_then(|broker| broker.text("replicaCount")?.parse::<usize>().ok()).unwrap_or(0).min(MAX_NODES);
+        let brokers = broker.and_then(|broker| broker.text("replicaCount")?.parse::<usize>().ok()).unwrap_or(0);
+        let brokers = findings.replicas(Place { file: self.file, line: self.line }, brokers);
         let is_alone = controller.and_then(|controller| controller.text("controllerOnly")) == Some("true");
         let set = if all.is_some() { self.name.clone() } else { format!("{}-controller", self.name) };
         let voters: Vec<String> = (0..controllers).map(|id| format!("{id}@{set}-{id}:9093")).collect();

@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 
 use minijinja::Value;
 
+use super::setup::Origin;
+use crate::limits::Limits;
 use crate::yaml::node::Value as Held;
 use crate::yaml::node::{self, Key, Node};
 
@@ -36,6 +38,8 @@ pub(super) struct Group {
 pub(super) struct Inventory {
     pub(super) hosts: Vec<Host>,
     pub(super) groups: Vec<Group>,
+    /// Limits that were reached. The copies of an inventory share them.
+    pub(super) limits: Limits<Origin>,
 }
 
 /// Whether a text is an inventory as Ansible has them besides YAML: machines below names of groups.
@@ -114,7 +118,7 @@ impl Inventory {
                         .filter_map(|word| word.split_once('='))
                         .map(|(name, value)| (name.to_owned(), literal(value)))
                         .collect();
-                    for name in hosts(pattern) {
+                    for name in self.expand(pattern, file, index + 1) {
                         self.add(&name, &group, (file, index + 1), variables.clone());
                     }
                 }
@@ -132,7 +136,7 @@ impl Inventory {
     fn add_group(&mut self, file: &str, name: &str, node: &Node) {
         self.group(name).variables.extend(node.get("vars").map(variables).unwrap_or_default());
         for (key, host) in node.get("hosts").map(Node::entries).unwrap_or_default() {
-            for host_name in hosts(&key.name) {
+            for host_name in self.expand(&key.name, file, key.at.line) {
                 self.add(&host_name, name, (file, key.at.line), variables(host));
             }
         }
@@ -140,6 +144,17 @@ impl Inventory {
             self.group(name).children.push(key.name.clone());
             self.add_group(file, &key.name, child);
         }
+    }
+
+    /// Returns the hosts that a pattern names, up to [`MAX_HOSTS`].
+    fn expand(&self, pattern: &str, file: &str, line: usize) -> Vec<String> {
+        let mut names = hosts(pattern);
+        if names.len() > MAX_HOSTS {
+            let what = format_args!("only the first {MAX_HOSTS} hosts of `{pattern}` are imported");
+            self.limits.reach(Origin::new(file, line), what);
+            names.truncate(MAX_HOSTS);
+        }
+        names
     }
 
     fn add(&mut self, name: &str, group: &str, (file, line): (&str, usize), variables: Variables) {
@@ -204,7 +219,7 @@ impl Inventory {
     }
 }
 
-/// The machines that a pattern names: `kafka[1:3].example.com`.
+/// The machines that a pattern names: `kafka[1:3].example.com`. A longer range ends one host past the limit.
 fn hosts(pattern: &str) -> Vec<String> {
     let range = || {
         let (before, rest) = pattern.split_once('[')?;
@@ -213,7 +228,7 @@ fn hosts(pattern: &str) -> Vec<String> {
         let width = first.len();
         let number = |text: &str| text.parse::<usize>().ok();
         let numbered = |first: usize, last: usize| {
-            (first..=last).take(MAX_HOSTS).map(|number| format!("{before}{number:0width$}{after}")).collect()
+            (first..=last).take(MAX_HOSTS + 1).map(|number| format!("{before}{number:0width$}{after}")).collect()
         };
         let letter = |text: &str| text.chars().next().filter(|c| c.is_ascii_alphabetic() && text.len() == 1);
         match (number(first), number(last), letter(first), letter(last)) {

@@ -215,13 +215,31 @@ fn with_growing_lists(text: &str) -> String {
 /// Fills a template in, and says of each line of the result on which line of the template it stands.
 ///
 /// What cannot be known stays as it is written, and is known from that. `None` if nothing could be made of the template.
-pub(super) fn fill(environment: &Environment<'_>, text: &str, context: &Value) -> Option<(String, Vec<usize>)> {
+/// `limit` receives the line and a description of each limit that the template reaches.
+pub(super) fn fill(
+    environment: &Environment<'_>,
+    text: &str,
+    context: &Value,
+    limit: &dyn Fn(usize, &str),
+) -> Option<(String, Vec<usize>)> {
+    if let Some(at) = included(text).and_then(|(statement, _)| text.find(&statement)) {
+        limit(
+            text[..at].matches('\n').count() + 1,
+            &format!("only {MAX_INCLUDES} includes of a template are followed"),
+        );
+    }
     let mut lines = marked(&with_growing_lists(text));
     // Each round leaves at least one line more as it is.
     for _ in 0..=lines.len() {
         match environment.render_str(&lines.join("\n"), context.clone()) {
             Ok(filled) => return Some(unmarked(&filled)),
             Err(error) => {
+                if is_limit(&error) {
+                    limit(
+                        error.line().unwrap_or(1),
+                        "the template is too expensive to evaluate; this part is left out",
+                    );
+                }
                 let line = lines.get_mut(error.line()?.checked_sub(1)?)?;
                 let left = left_open(line).filter(|left| left != line)?;
                 *line = left;
@@ -229,6 +247,13 @@ pub(super) fn fill(environment: &Environment<'_>, text: &str, context: &Value) -
         }
     }
     None
+}
+
+/// Whether the template engine stopped to bound its work. Only running out of fuel has an error kind of its own.
+fn is_limit(error: &Error) -> bool {
+    let is_bound =
+        |detail: &str| ["too many elements", "too large", "recursion limit"].iter().any(|words| detail.contains(words));
+    error.kind() == ErrorKind::OutOfFuel || error.detail().is_some_and(is_bound)
 }
 
 /// The lines of a template, each with its number where a property begins.
@@ -357,7 +382,8 @@ mod tests {
             ),
         ];
         for (template, expected, lines) in table {
-            let (text, numbers) = fill(&environment(), template, &context).expect(template);
+            let (text, numbers) =
+                fill(&environment(), template, &context, &|_, what| panic!("{what}")).expect(template);
             assert_eq!(text.trim_end().replace('\n', "|"), expected, "{template}");
             assert_eq!(numbers[..lines.len()], lines, "{template}");
         }

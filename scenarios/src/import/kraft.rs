@@ -83,7 +83,7 @@ pub(super) fn import(
     }
     sources.iter().for_each(|source| check(source, findings_of));
     if let Some(source) = ensemble.first() {
-        findings_of.assume(source.place(""), "the cluster is in KRaft mode, and the ZooKeeper server here is left out");
+        findings_of.assume(source.place(""), "the cluster is in KRaft mode; skipping this ZooKeeper server");
     }
     let release = release(&sources, answers, findings_of);
     let config = settings(&sources, findings_of);
@@ -157,7 +157,7 @@ fn check(source: &Source, findings: &mut Findings) {
     };
     let place = source.place(ROLES);
     if is_open(&property.value) {
-        findings.assume(place, "`process.roles` is filled in by the deployment; the node is broker and controller");
+        findings.assume(place, "`process.roles` is a placeholder; the node is both broker and controller");
     } else if let Some(word) =
         property.value.split(',').map(str::trim).find(|word| !matches!(*word, "broker" | "controller"))
     {
@@ -182,9 +182,8 @@ fn release(sources: &[Source], answers: &Answers, findings: &mut Findings) -> Op
     let named = sources.iter().find_map(|source| source.release.as_ref())?;
     let Some(release) = named.release.in_kraft() else {
         let (release, oldest) = (named.release, KraftRelease::oldest());
-        let text = format!(
-            "Kafka {oldest} runs, with its known defects; KRaft mode is not known here of {release}, which the files name"
-        );
+        let text =
+            format!("Kafka {oldest} with its known bugs; the files name {release}, whose KRaft mode is not simulated");
         findings.assume(first.place(""), text);
         return Some(oldest);
     };
@@ -204,7 +203,7 @@ fn settings(sources: &[Source], findings: &mut Findings) -> QuorumConfig {
             result => findings.applied(place, result, (option.name, value), []),
         }
         if given.any(|(_, other)| other != value) {
-            findings.assume(place, format!("nodes differ in `{}`; all of them have {value}", option.name));
+            findings.assume(place, format!("nodes differ in `{}`; using {value} for all of them", option.name));
         }
     }
     config

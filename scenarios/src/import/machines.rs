@@ -32,9 +32,9 @@ pub(super) fn of_brokers(brokers: &[BrokerFile], zoo: &ZooCfg, findings: &mut Fi
     let names: Vec<String> = unnamed.iter().map(|broker| format!("`{}`", own(broker))).collect();
     let text = match names.join(", ") {
         names if unnamed.len() == brokers.len() => {
-            format!("no listener names a machine; the brokers' are called {names}")
+            format!("no listener names a host; the brokers' hosts are called {names}")
         }
-        names => format!("the machines of the other brokers are called {names}"),
+        names => format!("the hosts of the other brokers are called {names}"),
     };
     findings.assume(place, text);
     brokers.iter().map(|broker| named(broker).unwrap_or_else(|| own(broker))).collect()

@@ -108,7 +108,10 @@ pub(super) fn placed(
         && let Some(index) = found.iter().position(is_open)
         && let Some((_, group)) = own.pop()
     {
-        let text = format!("cluster {} is the one that is left, though no name says so", clusters[index].alias);
+        let text = format!(
+            "cluster {} is the only unmatched cluster, although no host name confirms it",
+            clusters[index].alias
+        );
         findings.assume(source.place(&format!("{}.bootstrap.servers", clusters[index].alias)), text);
         found[index] = Some(group);
     }
@@ -262,7 +265,10 @@ fn options(
             let place = source.place(key);
             if FILTERS.contains(&option.as_str()) {
                 if property.value.trim() != ".*" {
-                    findings.assume(place, format!("`{key}`: everything is copied"));
+                    findings.assume(
+                        place,
+                        format!("`{key}`: topic and group filters are not simulated; mirroring everything"),
+                    );
                 }
                 continue;
             }
@@ -295,7 +301,7 @@ pub(super) fn worker_host(scenario: &mut Scenario, to: ClusterId, findings: &mut
     let place = scenario.topology.site_name(site).to_owned();
     findings.assume(
         source.place("clusters"),
-        format!("MirrorMaker runs in {place}, beside cluster {}", target.cluster_name),
+        format!("MirrorMaker runs in {place}, next to cluster {}", target.cluster_name),
     );
     scenario.topology.hosts.push(Host {
         name,

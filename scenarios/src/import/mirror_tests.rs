@@ -28,7 +28,7 @@ fn the_file_alone_is_enough() {
     assert_eq!(scenario.topology.sites, ["a", "b"]);
     assert!(scenario.is_sound(), "{}", scenario.to_yaml());
     let said = |text: &str| assert!(remarks.iter().any(|remark| remark.contains(text)), "{text}: {remarks:?}");
-    said("everything is copied");
+    said("mirroring everything");
     said("MirrorMaker runs in b, beside cluster b");
     said("Ignored (not simulated): config.storage.replication.factor");
 }
@@ -101,8 +101,5 @@ fn the_example_that_kafka_ships_is_left_out() {
         ..Files::default()
     };
     let (scenario, said) = clusters(&files, &|_| None, &Answers::default()).unwrap().scenario("mine").unwrap();
-    assert!(
-        scenario.mirrors.is_empty() && said.iter().any(|remark| remark.contains("the file is left out")),
-        "{said:?}"
-    );
+    assert!(scenario.mirrors.is_empty() && said.iter().any(|remark| remark.contains("skipping this file")), "{said:?}");
 }

@@ -65,6 +65,7 @@ use crate::NotSimulated;
 use crate::cluster::{Broker, Cluster, FIXED, Kafka, ZooKeeper, ZooKeeperServer};
 use crate::experiments::containers_started;
 use crate::experiments::document::as_meant;
+use crate::limits;
 use crate::nearest::nearest;
 use crate::topology::Topology;
 use crate::yaml::node;
@@ -82,6 +83,8 @@ use zoo_cfg::ZooCfg;
 const UNKNOWN_SERVERS: usize = 3;
 /// Most brokers of a cluster; a scenario has no room for more processes.
 const MAX_BROKERS: usize = 10_000;
+/// Most containers or pods that one `replicas` field creates.
+const MAX_REPLICAS: usize = 1_000;
 
 /// A cluster as files describe it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -333,7 +336,7 @@ fn import(
         findings.assume(brokers[0].place(""), named.remark(release));
     }
     if let (Some(release), None, Some(source)) = (zookeeper, answers.zookeeper, ensemble.first()) {
-        findings.assume(source.place(""), format!("ZooKeeper {release} runs, with its known defects"));
+        findings.assume(source.place(""), format!("ZooKeeper {release} with its known bugs"));
     }
     if let Some(source) = ensemble.iter().find(|source| source.option("group.1").is_some()) {
         let text = "a majority of all ZooKeeper servers is a quorum; groups and weights are not modelled";
@@ -381,13 +384,16 @@ fn multiply(mut files: Vec<BrokerFile>, zoo: &ZooCfg, wished: Option<u16>, findi
                 );
                 findings.error(last.source.place("min.insync.replicas"), message);
             } else if topics > given {
-                let text = format!("{topics} replicas are asked for, more than there are brokers; topics have {given}");
+                let text = format!("replication factor {given}, since there are too few brokers for {topics}");
                 findings.assume(place, text);
             }
             given
         }
         None if asked > given => {
-            findings.assume(place, format!("there are {asked} brokers, as many as replicas are asked for"));
+            findings.assume(
+                place,
+                format!("there are {asked} brokers, to match the replication factor (change with --brokers)"),
+            );
             asked
         }
         None if given == 1 && last.is_template() => {
@@ -396,7 +402,7 @@ fn multiply(mut files: Vec<BrokerFile>, zoo: &ZooCfg, wished: Option<u16>, findi
             let unknown = if is_unknown { UNKNOWN_SERVERS } else { 1 };
             let servers = zoo.servers.len().max(last.connect.len()).max(unknown);
             if servers > 1 {
-                let text = format!("there are {servers} brokers, as many as {}s", zoo.called);
+                let text = format!("there are {servers} brokers, one per {} (change with --brokers)", zoo.called);
                 findings.assume(last.source.place("broker.id"), text);
             }
             servers
@@ -552,7 +558,7 @@ impl Findings {
         let told = |error: ImportError| Assumption {
             file: error.file,
             line: error.line,
-            text: format!("this copies nothing here: {}", error.message),
+            text: format!("skipping this mirror: {}", error.message),
         };
         self.assumptions.extend(other.errors.into_iter().map(told));
     }
@@ -575,6 +581,19 @@ impl Findings {
         self.assumptions.push(Assumption { file: place.file.to_owned(), line: place.line, text: text.into() });
     }
 
+    /// Reports a limit that leaves the import incomplete.
+    fn limit(&mut self, place: Place<'_>, what: impl fmt::Display) {
+        self.assume(place, limits::reached(what));
+    }
+
+    /// Returns `count`, or [`MAX_REPLICAS`] if it is larger, which is reported.
+    fn replicas(&mut self, place: Place<'_>, count: usize) -> usize {
+        if count > MAX_REPLICAS {
+            self.limit(place, format_args!("only {MAX_REPLICAS} of {count} replicas are imported"));
+        }
+        count.min(MAX_REPLICAS)
+    }
+
     /// Records an unsimulated setting that could change the result of a run.
     fn unsimulated(&mut self, place: Place<'_>, what: NotSimulated) {
         self.not_simulated.push(NotSimulatedAt { file: place.file.to_owned(), line: place.line, what });
@@ -592,11 +611,11 @@ impl Findings {
         let (file, line, _) = self.filled_in.first()?;
         let names: Vec<String> = self.filled_in.iter().map(|(.., key)| format!("`{key}`")).collect();
         let rest = if names.len() == 1 {
-            "is filled in by the deployment; its default is"
+            "is a placeholder; using its default"
         } else {
-            "are filled in by the deployment; their defaults are"
+            "are placeholders; using their defaults"
         };
-        let text = format!("{} {rest} taken", names.join(", "));
+        let text = format!("{} {rest}", names.join(", "));
         Some(Assumption { file: file.clone(), line: *line, text })
     }
 
@@ -639,6 +658,8 @@ mod description_tests;
 mod image_tests;
 #[cfg(test)]
 mod kraft_tests;
+#[cfg(test)]
+mod limit_tests;
 #[cfg(test)]
 mod listener_tests;
 #[cfg(test)]

@@ -65,10 +65,7 @@ pub(super) fn read(cluster: &Cluster<'_>, pools: &[&Node], findings: &mut Findin
     }
     let are_bound = !pods.is_empty() && pods.iter().all(|pod| pod.zone.is_some());
     if are_bound {
-        findings.assume(
-            Place { file, line },
-            "nodes stand in the zones to which their pools are bound, which count as racks",
-        );
+        findings.assume(Place { file, line }, "each node's rack is the zone to which its pool is bound");
     }
     let voters = pods.iter().filter(|pod| pod.roles.contains("controller"));
     let voters: Vec<String> = voters.map(|pod| format!("{}@{}:{PORT}", pod.id, pod.name)).collect();

@@ -231,7 +231,7 @@ fn server_site(
         return site;
     }
     let site = SiteId((index * topology.sites.len() / of.max(1)) as u16);
-    let text = format!("nothing tells where the {called}s stand; they are spread over the sites in their order");
+    let text = format!("the files do not say which site each {called} is in; spreading them over the sites in order");
     findings.assume(place, text);
     site
 }

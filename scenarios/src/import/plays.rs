@@ -71,10 +71,24 @@ impl<'a, 'm> Player<'a, 'm> {
 
     /// Makes the variables those that a role sees now.
     pub(super) fn renew(&mut self, scope: &Scope) {
-        if (self.is_stale || self.seen_by != scope.role) && self.renewals < MAX_RENEWALS {
+        let is_due = self.is_stale || self.seen_by != scope.role;
+        if is_due && self.renewals == MAX_RENEWALS {
+            let origin = Origin::new(scope.role.as_deref().unwrap_or("playbook"), 1);
+            let what = format_args!("variables are reloaded {MAX_RENEWALS} times; later roles may see stale values");
+            self.loaded.limits().reach(origin, what);
+        } else if is_due {
             self.deployment = Deployment::seen_by(self.loaded, &scope.role.as_deref().into_iter().collect::<Vec<_>>());
             (self.is_stale, self.seen_by, self.renewals) = (false, scope.role.clone(), self.renewals + 1);
         }
+    }
+
+    /// Whether an include at `depth` would exceed the limit. Records the limit if so.
+    fn is_too_deep(&self, depth: usize, origin: &Origin) -> bool {
+        if depth >= MAX_DEPTH {
+            let what = format_args!("includes nested more than {MAX_DEPTH} deep are not followed");
+            self.loaded.limits().reach(origin.clone(), what);
+        }
+        depth >= MAX_DEPTH
     }
 
     /// The first of these files that there is, with what it holds.
@@ -102,7 +116,8 @@ impl<'a, 'm> Player<'a, 'm> {
                 return;
             }
             match tasks::module(play, &["import_playbook", "include"]).and_then(|(_, name)| name.scalar()) {
-                Some(name) => match self.load(&[path(file, name)]).filter(|_| depth < MAX_DEPTH) {
+                Some(_) if self.is_too_deep(depth, &origin) => {}
+                Some(name) => match self.load(&[path(file, name)]) {
                     Some((file, documents)) => documents.iter().for_each(|it| self.playbook(&file, it, depth + 1)),
                     None => self.missing(&origin, name),
                 },
@@ -208,7 +223,8 @@ impl<'a, 'm> Player<'a, 'm> {
 
     /// Runs the role whose tasks begin with the file `main`, or with another one beside it.
     pub(super) fn role_at(&mut self, main: &str, from: Option<&str>, scope: &Scope) {
-        if scope.depth >= MAX_DEPTH || scope.hosts.is_empty() || !self.machines.goes_on(&Origin::new(main, 1)) {
+        let origin = Origin::new(main, 1);
+        if scope.hosts.is_empty() || self.is_too_deep(scope.depth, &origin) || !self.machines.goes_on(&origin) {
             return;
         }
         let inner = Scope { role: Some(main.to_owned()), depth: scope.depth + 1, ..scope.clone() };
@@ -275,7 +291,10 @@ impl<'a, 'm> Player<'a, 'm> {
                 runs.entry((index, name, from)).or_insert(run).hosts.push(host.clone());
             }
         }
-        for ((_, name, from), inner) in runs.into_iter().filter(|_| scope.depth < MAX_DEPTH) {
+        if runs.is_empty() || self.is_too_deep(scope.depth, &task.origin) {
+            return;
+        }
+        for ((_, name, from), inner) in runs {
             if module.ends_with("role") {
                 self.role(&name, from.as_deref(), &task.origin, &inner);
                 self.renew(scope);

@@ -46,21 +46,28 @@ impl Project {
             && DEFAULTS.contains(&plain(first))
             && let Some((name, text)) = overriding()
         {
-            findings.assume(Place { file: first, line: 1 }, format!("`{name}` beside it counts too, as for docker"));
+            findings.assume(
+                Place { file: first, line: 1 },
+                format!("`{name}` in the same directory is merged in, as Docker Compose does"),
+            );
             project.add(name, &beside_of(first, name), &text, true, findings);
         }
         let mut next = 0;
-        while next < project.parts.len() && project.parts.len() < MAX_FILES {
+        while next < project.parts.len() {
             for Named { path, line, runs } in named(&project.parts[next]) {
                 if project.parts.iter().any(|part| part.path == path) {
                     continue;
+                }
+                if project.parts.len() >= MAX_FILES {
+                    let what = format_args!("only {MAX_FILES} files of a Compose project are read");
+                    findings.limit(Place { file: project.name(), line }, what);
+                    break;
                 }
                 match beside(&path) {
                     Some(text) => project.add(&path, &beside_of(first, &path), &text, runs, findings),
                     None => {
                         let file = project.name().to_owned();
-                        findings
-                            .assume(Place { file: &file, line }, format!("`{path}` cannot be read, and is left out"));
+                        findings.assume(Place { file: &file, line }, format!("`{path}` cannot be read; skipping it"));
                     }
                 }
             }

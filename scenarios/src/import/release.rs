@@ -42,8 +42,9 @@ impl Named {
 
     /// What is said of it, where `release` is it in the mode of the cluster.
     pub(super) fn remark(&self, release: impl fmt::Display) -> String {
-        let unknown = self.unknown.as_ref().map(|name| format!("; {name}, which the files name, is not known here"));
-        format!("Kafka {release} runs, with its known defects{}", unknown.unwrap_or_default())
+        let unknown =
+            self.unknown.as_ref().map(|name| format!("; the files name {name}, which is not known to the simulator"));
+        format!("Kafka {release} with its known bugs{}", unknown.unwrap_or_default())
     }
 }
 
@@ -54,7 +55,7 @@ pub(super) fn tell_mixed(brokers: &[Source], findings: &mut Findings) {
     if let Some((source, other)) = named.find(|(_, other)| *other != first) {
         findings.assume(
             source.place(""),
-            format!("all brokers run the release of the first, although this one has {other}"),
+            format!("all brokers run the version of the first broker, although this one has {other}"),
         );
         findings
             .unsimulated(source.place(""), NotSimulated::new(format!("{first} and {other}"), "mixed Kafka versions"));

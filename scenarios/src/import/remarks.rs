@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::scenario::{BROKER_START_UP, MAX_PARTITIONS};
 use super::{Assumption, Findings, ImportError, ImportedCluster, NotModelled, NotSimulatedAt};
 use crate::cluster::FIXED;
+use crate::limits;
 use crate::units::show_span;
 
 /// Options that differ between the brokers of any cluster.
@@ -141,7 +142,9 @@ fn not_simulated(all: &[NotSimulatedAt]) -> Vec<String> {
 
 fn assumed(all: &[Assumption]) -> Vec<String> {
     let lines = once_each(all.iter(), |assumption| (&assumption.text, &assumption.file));
-    lines.map(|(assumption, more)| format!("assumed: {assumption}{more}")).collect()
+    let label =
+        |assumption: &Assumption| if assumption.text.starts_with(limits::REACHED) { "warning" } else { "assumed" };
+    lines.map(|(assumption, more)| format!("{}: {assumption}{more}", label(assumption))).collect()
 }
 
 /// Keeps the first finding of each subject, with a note on how many other files have it. `key` returns subject and file.

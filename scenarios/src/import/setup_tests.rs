@@ -101,7 +101,7 @@ fn what_a_script_does_and_is_not_followed_is_said() {
         "a.sh:4: `perl` is not followed",
         "a.sh:5: this changes nothing",
         "a.sh:6: what is written here",
-        "a.sh:7: a condition",
+        "a.sh:7: this condition",
     ] {
         assert_says(&found, part);
     }
@@ -199,7 +199,10 @@ const ROLE: [(&str, &str); 3] = [
 fn the_tasks_of_a_template_s_role_count() {
     let found = read(&[INVENTORY, TEMPLATE], &ROLE);
     assert_eq!(shape(&found, "min.insync.replicas"), "21@k1 2, 22@k2 2 | z1 z2 z3 | fixed");
-    assert_says(&found, "roles/kafka/tasks/more.yml:2: a loop over what nobody knows here is not followed");
+    assert_says(
+        &found,
+        "roles/kafka/tasks/more.yml:2: a loop over values that are only known at run time is not followed",
+    );
     assert_says(&found, "roles/kafka/tasks/more.yml:4: `num.partition` is not modelled");
 }
 
@@ -217,7 +220,7 @@ fn tasks_that_make_no_cluster_are_left_out_and_that_is_said() {
     let tasks = (ROLE[0].0, "- lineinfile: {path: /etc/kafka/server.properties, line: num.partitions=many}\n");
     let found = read(&[INVENTORY, TEMPLATE], &[tasks, ROLE[2]]);
     assert_eq!(shape(&found, "num.partitions"), "1@k1 3, 2@k2 3 | z1 z2 z3 | fixed");
-    assert_says(&found, "roles/kafka/tasks/main.yml:1: what scripts and tasks change is left out");
+    assert_says(&found, "roles/kafka/tasks/main.yml:1: skipping the changes of scripts and tasks");
 }
 
 #[test]
@@ -246,7 +249,7 @@ fn a_loop_goes_over_the_servers_of_a_file_or_over_some_that_nobody_knows() {
 fn an_inventory_may_be_called_like_yaml_and_variables_that_are_none_are_told() {
     let found = read(&[("hosts.yml", INVENTORY.1), TEMPLATE], &[("group_vars/all.yml", "parts: [\n")]);
     assert_eq!(shape(&found, "num.partitions"), "1@k1 1, 2@k2 1 | z1 z2 z3 | fixed");
-    assert_says(&found, "the variables of this file are left out");
+    assert_says(&found, "skipping the variables in this file");
 }
 
 #[test]
@@ -268,5 +271,5 @@ fn a_playbook_that_comes_to_nothing_is_told() {
         ..Files::default()
     };
     let found = clusters(&files, &|_| None, &Answers::default()).unwrap().clusters.remove(0).1;
-    assert_says(&found, "site.yml:1: this file is left out: not valid YAML");
+    assert_says(&found, "site.yml:1: skipping this file: not valid YAML");
 }

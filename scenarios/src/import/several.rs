@@ -65,7 +65,7 @@ pub fn clusters(files: &Files<'_>, beside: Beside<'_>, answers: &Answers) -> Res
         (imported.clusters.first_mut(), errors.into_iter().next())
     {
         let text =
-            format!("what scripts and tasks change is left out, since with it the files make no cluster: {message}");
+            format!("skipping the changes of scripts and tasks, since they do not yield a valid cluster: {message}");
         cluster.assumptions.insert(0, Assumption { file, line, text });
     }
     Ok(imported)
@@ -96,7 +96,7 @@ fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool)
     for (file, text) in files.descriptions.iter().filter(|_| deployed.is_some()) {
         let other = || (1, "the cluster is that of the inventory or the templates".to_owned());
         let (line, why) = node::documents(text).err().map_or_else(other, |(at, why)| (at.line, why));
-        findings.assume(Place { file, line }, format!("this file is left out: {why}"));
+        findings.assume(Place { file, line }, format!("skipping this file: {why}"));
     }
     let Read { groups, copiers: found, lines } = if let Some((brokers, ensemble)) = deployed {
         Read { groups: separate::clusters(brokers, ensemble, are_several), ..Read::default() }
@@ -183,8 +183,7 @@ fn assemble(
         // Kafka ships one as an example, in the folder of its brokers' configuration.
         let is_shipped = source.file.ends_with("connect-mirror-maker.properties") && own.len() == 1;
         if has_own_files && is_shipped && parts.is_empty() && !mirror_maker::names_any(&source, &own) {
-            findings
-                .assume(source.place("clusters"), "its clusters are not that of the brokers, and the file is left out");
+            findings.assume(source.place("clusters"), "skipping this file: none of its clusters matches the brokers");
             continue;
         }
         let mut found = Findings::default();
@@ -259,7 +258,7 @@ impl Imported {
             return Err(findings.errors);
         }
         let names: Vec<&str> = clusters.iter().map(|(name, _)| name.as_str()).collect();
-        let copied = if scenario.mirrors.is_empty() { "; nothing is copied between them" } else { "" };
+        let copied = if scenario.mirrors.is_empty() { "; nothing is mirrored between them" } else { "" };
         said.insert(0, format!("the files describe {} clusters: {}{copied}", names.len(), names.join(", ")));
         said.extend(findings.remarks());
         scenario.add_not_simulated(findings.not_simulated.into_iter().map(|found| found.what));

@@ -83,7 +83,7 @@ fn brokers_with_ensembles_of_their_own_are_clusters_of_their_own() {
     let (scenario, remarks) = read(&[("c.yaml", &both)], &[]).unwrap();
     assert_eq!(shape(&scenario), "east in east: 1@kafka-east; west in west: 2@kafka-west | ");
     assert_eq!(scenario.cluster.zookeeper.config.tick_time, 1500);
-    said(&remarks, "2 clusters: east, west; nothing is copied");
+    said(&remarks, "2 clusters: east, west; nothing is mirrored");
     let worker = |side: &str| {
         format!(
             "  connect-{side}: {{image: 'confluentinc/cp-enterprise-replicator:7.3.2', environment: {{CONNECT_BOOTSTRAP_SERVERS: 'kafka-{side}:9092'}}}}\n"
@@ -112,7 +112,7 @@ fn mirror_makers_own_file_may_be_mounted_or_named() {
     let (scenario, remarks) =
         read(&[("c.yaml", &file)], &[("mm2.properties", &mm2.replace("factor = 1", "factor = 2"))]).unwrap();
     assert!(scenario.mirrors.is_empty());
-    said(&remarks, "mm2.properties:5: this copies nothing here: `replication.factor` is 2");
+    said(&remarks, "mm2.properties:5: skipping this mirror: `replication.factor` is 2");
 }
 
 #[test]
@@ -153,7 +153,7 @@ fn the_files_of_a_project_are_put_together_as_docker_does_it() {
     // Docker looks for the second file itself where one is named, and takes those that are named otherwise.
     let alone = read(&[("x/docker-compose.yml", base)], &lie).unwrap();
     let named = read(&[("x/docker-compose.override.yml", change), ("x/docker-compose.yml", base)], &lie).unwrap();
-    said(&alone.1, "`docker-compose.override.yml` beside it counts too");
+    said(&alone.1, "`docker-compose.override.yml` in the same directory is merged in");
     for (scenario, _) in [&alone, &named] {
         let [broker] = &scenario.cluster.kafka.brokers[..] else { panic!("{:?}", scenario.cluster.kafka.brokers) };
         assert_eq!((broker.config.broker_id, broker.config.num_partitions), (7, 5));

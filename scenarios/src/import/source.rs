@@ -40,6 +40,10 @@ impl Source {
     pub(super) fn read(file: &str, text: &str, findings: &mut Findings) -> Self {
         let (mut properties, errors) = properties::read(file, &written::as_file(text));
         findings.errors.extend(errors);
+        if let Some(last) = properties.get(written::MOST - 1).filter(|_| written::is_script(text)) {
+            let what = format_args!("only the first {} options that a script writes are read", written::MOST);
+            findings.limit(Place { file, line: last.line }, what);
+        }
         // Loops and conditions of a template, and options whose very name it fills in.
         properties.retain(|property| !["{{", "{%", "<%", "${"].iter().any(|mark| property.key.contains(mark)));
         for property in properties.iter_mut().filter(|property| property.value.contains(":-")) {
@@ -49,7 +53,7 @@ impl Source {
             // `zookeeper.connect=zookeeper.connect=zk:2181`
             let again = format!("{}=", property.key);
             if let Some(rest) = property.value.strip_prefix(&again).filter(|_| property.key.contains('.')) {
-                let text = format!("`{again}` stands there twice; what follows it is taken");
+                let text = format!("`{again}` is repeated; using the value after it");
                 property.value = rest.to_owned();
                 findings.assume(Place { file, line: property.line }, text);
             }

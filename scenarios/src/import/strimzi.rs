@@ -9,7 +9,7 @@ use super::properties::Property;
 use super::release::Named;
 use super::separate::Group;
 use super::source::{Source, is_open};
-use super::{Beside, Findings, Place, node_pools};
+use super::{Beside, Findings, MAX_REPLICAS, Place, node_pools};
 use crate::yaml::node::{self, Node, Value};
 
 /// Pods of a kind, where a deployment fills their number in.
@@ -59,7 +59,7 @@ pub(super) fn pools_beside<'a>(
     let pools: Vec<Node> = others.into_iter().filter(|node| is_pool(node) && label(node).as_deref() == name).collect();
     if !pools.is_empty() {
         let place = Place { file: first.file, line: first.node.at.line };
-        findings.assume(place, "its node pools are taken from another manifest beside it");
+        findings.assume(place, "its node pools come from another manifest in the same directory");
     }
     pools.into_iter().map(|node| Document { file, node }).collect()
 }
@@ -194,8 +194,9 @@ fn resource(
         findings.assume(Place { file, line }, format!("{who} are spread evenly over {ZONES} zones"));
     }
     let counted = [kafka].into_iter().chain(zookeeper).chain(pools.iter().filter_map(|pool| pool.get("spec")));
+    counted.clone().for_each(|node| report_replicas(file, node, findings));
     if let Some(open) = counted.filter_map(|it| it.get("replicas")).find(|count| count.scalar().is_some_and(is_open)) {
-        let text = format!("`replicas` is filled in by the deployment; it is {USUAL_REPLICAS}");
+        let text = format!("`replicas` is a placeholder; using {USUAL_REPLICAS}");
         findings.assume(Place { file, line: open.at.line }, text);
     }
     match zookeeper {
@@ -255,7 +256,14 @@ fn property(key: &str, value: String, line: usize) -> Property {
 /// `replicas`, as far as it is a number.
 pub(super) fn replicas(node: &Node) -> Option<usize> {
     let count = node.text("replicas")?;
-    if is_open(count) { Some(USUAL_REPLICAS) } else { count.parse::<usize>().ok().map(|count| count.min(1_000)) }
+    if is_open(count) { Some(USUAL_REPLICAS) } else { count.parse::<usize>().ok().map(|count| count.min(MAX_REPLICAS)) }
+}
+
+/// Reports a `replicas` field of `node` that [`replicas`] caps.
+pub(super) fn report_replicas(file: &str, node: &Node, findings: &mut Findings) {
+    if let Some((field, count)) = node.get("replicas").and_then(|field| Some((field, field.scalar()?.parse().ok()?))) {
+        findings.replicas(Place { file, line: field.at.line }, count);
+    }
 }
 
 /// The entries of `config`.

@@ -110,7 +110,7 @@ impl Player<'_, '_> {
                     .try_iter()
                     .ok()
                     .filter(|_| matches!(value.kind(), ValueKind::Seq | ValueKind::Iterable))?
-                    .take(MAX_ITEMS)
+                    .take(MAX_ITEMS + 1)
                     .collect(),
             )
         };
@@ -138,6 +138,10 @@ impl Player<'_, '_> {
             }
             _ => return None,
         };
+        if items.len() > MAX_ITEMS {
+            let what = format_args!("only the first {MAX_ITEMS} items of a loop are followed");
+            self.deployment.limits().reach(task.origin.clone(), what);
+        }
         let called = |name: &str| task.node.get("loop_control").and_then(|control| control.text(name));
         let round = |(index, item): (usize, Value)| {
             let mut variables = variables.clone();
@@ -165,7 +169,11 @@ impl Player<'_, '_> {
         for host in &scope.hosts {
             let Some(rounds) = self.rounds(task, host, scope, &shared) else {
                 let arguments = self.arguments(task, given, &self.context(host, &scope.variables, &shared));
-                self.machines.not_followed(&task.origin, "a loop over what nobody knows here", arguments.path());
+                self.machines.not_followed(
+                    &task.origin,
+                    "a loop over values that are only known at run time",
+                    arguments.path(),
+                );
                 continue;
             };
             for variables in rounds {

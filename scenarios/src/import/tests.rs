@@ -238,8 +238,8 @@ const ACCEPTED: &[(&str, usize, &str, &str, &[&str])] = &[
         THREE,
         "1@kafka1 2@kafka2 3@kafka3 | 1@zk1 2@zk2 3@zk3 | 1 2 3",
         &[
-            "b1:3: there are 3 brokers, as many as replicas are asked for",
-            "b1:2: no listener names a machine; the brokers' are called `kafka1`, `kafka2`, `kafka3`",
+            "b1:3: there are 3 brokers, to match the replication factor (change with --brokers)",
+            "b1:2: no listener names a host; the brokers' hosts are called `kafka1`, `kafka2`, `kafka3`",
         ],
     ),
     (
@@ -255,9 +255,9 @@ const ACCEPTED: &[(&str, usize, &str, &str, &[&str])] = &[
         "initLimit=5\nsyncLimit=2\ndataDir=/d\nserver.0=a:2888:3888\nserver.1=b:2888:3888;2181\n",
         "1@kafka1 2@kafka2 | 1@a 2@b | 1 2",
         &[
-            "b1:1: there are 2 brokers, as many as ZooKeeper servers",
-            "b1:3: `zookeeper` stands for all 2 ZooKeeper servers",
-            "b1:2: no listener names a machine; the brokers' are called `kafka1`, `kafka2`",
+            "b1:1: there are 2 brokers, one per ZooKeeper server (change with --brokers)",
+            "b1:3: `zookeeper` resolves to all 2 ZooKeeper servers",
+            "b1:2: no listener names a host; the brokers' hosts are called `kafka1`, `kafka2`",
             "zoo.cfg:4: the ZooKeeper servers are numbered from 1 to 2 in the order of their ids",
         ],
     ),

@@ -47,7 +47,7 @@ impl Voters {
             match open {
                 Some(key) => findings.assume(
                     node.source.place(key),
-                    format!("`{key}` is filled in by the deployment; the controllers are those that have files"),
+                    format!("`{key}` is a placeholder; the controllers are the nodes that have a file"),
                 ),
                 None => findings.error(
                     node.source.place(VOTERS),

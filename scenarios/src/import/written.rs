@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use super::variables::{self, Variables};
 
 /// Most options of a script.
-const MOST: usize = 1_000;
+pub(super) const MOST: usize = 1_000;
 
 /// Options of ZooKeeper, whose names have no dots.
 const OF_ZOOKEEPER: &[&str] = &["tickTime", "initLimit", "syncLimit", "clientPort", "dataDir"];

@@ -106,7 +106,7 @@ impl ZooCfg {
         self.config.tick_time = ZooKeeperConfig::default().tick_time;
         let ZooKeeperConfig { tick_time, init_limit, sync_limit, .. } = self.config;
         let text = format!(
-            "no zoo.cfg is given; ZooKeeper has tickTime {tick_time}, initLimit {init_limit}, syncLimit {sync_limit}, as in its sample"
+            "no zoo.cfg is given; using tickTime {tick_time}, initLimit {init_limit}, syncLimit {sync_limit} from zoo_sample.cfg"
         );
         findings.assume(broker.place("zookeeper.connect"), text);
     }
@@ -213,7 +213,7 @@ fn server(id: &str, property: &Property, place: Place<'_>, findings: &mut Findin
     match parts.get(2).map(|role| role.trim()) {
         None | Some("participant") => {}
         Some("observer") => {
-            findings.assume(place, format!("`{}` is an observer; it has no vote and is left out", property.key));
+            findings.assume(place, format!("`{}` is an observer and does not vote; skipping it", property.key));
             findings.unsimulated(place, NotSimulated::new(&property.key, OBSERVERS));
             return None;
         }

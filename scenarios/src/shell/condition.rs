@@ -38,8 +38,11 @@ pub(crate) fn holds(words: &[String]) -> Option<bool> {
     }
 }
 
+/// Most rounds of one loop that are followed.
+pub(crate) const MAX_ROUNDS: usize = 10_000;
+
 /// The values that a variable takes in `for ((i = 0; i < 5; i++))`.
-pub(crate) fn counted(head: &str, value: impl Fn(&str) -> Option<i64>) -> Option<(String, Vec<i64>)> {
+pub(crate) fn counted(head: &str, value: impl Fn(&str) -> Option<i64>) -> Option<(String, std::ops::Range<i64>)> {
     let mut parts = head.split(';');
     let (name, first) = parts.next()?.split_once('=')?;
     let (name, condition) = (name.trim(), parts.next()?.trim().strip_prefix(name.trim())?.trim());
@@ -49,7 +52,7 @@ pub(crate) fn counted(head: &str, value: impl Fn(&str) -> Option<i64>) -> Option
     };
     let number = |text: &str| text.trim().parse().ok().or_else(|| value(text.trim().trim_start_matches('$')));
     let (first, last) = (number(first)?, number(last)?.checked_add(included)?);
-    Some((name.to_owned(), (first..last).take(10_000).collect()))
+    Some((name.to_owned(), first..last))
 }
 
 #[test]
@@ -59,6 +62,6 @@ fn only_what_is_known_is_decided() {
         (holds("[ 3 -lt 5 ]"), holds("[ $1 = a ]"), holds("! false"), holds("[[ a != a ]]")),
         (Some(true), None, Some(true), Some(false))
     );
-    assert_eq!(counted("i=0; i<3; i++", |_| None), Some(("i".to_owned(), vec![0, 1, 2])));
-    assert_eq!(counted("i=1; i<=N; i++", |name| (name == "N").then_some(2)), Some(("i".to_owned(), vec![1, 2])));
+    assert_eq!(counted("i=0; i<3; i++", |_| None), Some(("i".to_owned(), 0..3)));
+    assert_eq!(counted("i=1; i<=N; i++", |name| (name == "N").then_some(2)), Some(("i".to_owned(), 1..3)));
 }

@@ -42,7 +42,7 @@ pub fn header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> String 
     out.push_str(&links(&scenario.topology));
     let (warm_up, faults) = (about(scenario.phases.warm_up), about(scenario.phases.faults));
     let _ = writeln!(out, "phases     {warm_up} of warm-up, {faults} of faults, then recovery and a final read");
-    if let (least, most) = scenario.start_up
+    if let (least, most) = scenario.broker_restart_time()
         && most > Span::ZERO
     {
         let range = if least == most { about(most) } else { format!("{} to {}", about(least), about(most)) };

@@ -135,3 +135,43 @@ fn too_many_partitions_are_refused_before_they_are_listed() {
         assert!(errors(&output).contains("more than 100000 partitions"), "{}", errors(&output));
     }
 }
+
+#[test]
+fn a_check_that_gives_up_says_where_and_fails() {
+    let fault = "tc qdisc add dev eth0 root netem delay 10ms; sleep 5; tc qdisc del dev eth0 root";
+    let litmus = "apiVersion: litmuschaos.io/v1alpha1\nkind: ChaosEngine\nspec:\n  appinfo: {applabel: app=kafka}\n  \
+                  experiments:\n  - name: pod-delete\n    spec: {components: {env: [{name: TOTAL_CHAOS_DURATION, value: '5000'}]}}";
+    let script = |body: &str| ("drill.sh", format!("#!/bin/bash\n{body}\n{fault}\n"));
+    for ((name, text), expected) in [
+        (
+            script("for a in {1..300}; do for b in {1..300}; do y=1; done; done"),
+            ":2: error: limit reached: stopped after",
+        ),
+        (script("for a in $(seq 10001); do break; done"), "only the first 10000 values"),
+        (script("for ((a = 0; a < 10001; a++)); do y=1; done"), "only the first 10000 values"),
+        (script("a=0; while [ $a -lt 10001 ]; do a=$((a + 1)); done"), "only the first 10000 values"),
+        (script("f() { f; }; f"), "calls nested more than 20 deep"),
+        (script("a=x; for b in {1..20}; do a=$a$a; done"), "`a` is longer than 20000 bytes"),
+        (script("iptables -N A; iptables -A A -j A; iptables -A INPUT -j A"), "chains nested more than 16 deep"),
+        (("engine.yaml", litmus.to_owned()), "only the first 100 of 500 rounds"),
+    ] {
+        let checked = exits(1, zones(&[(name, &text)]).path(), &[&["import", "--check", name]]);
+        assert!(checked.contains(expected), "{text}:\n{checked}");
+    }
+    for body in ["for a in {1..10000}; do break; done", "a=0; while [ $a -lt 10000 ]; do a=$((a + 1)); done"] {
+        let (name, text) = script(body);
+        exits(0, zones(&[(name, &text)]).path(), &[&["import", "--check", name]]);
+    }
+}
+
+#[test]
+fn a_start_up_time_for_all_processes_applies_to_imported_brokers() {
+    let folder = zones(&[]);
+    let imported = exits(0, folder.path(), &[&["import"], &NODES]);
+    let slow = imported.replace("supervisor: {", "supervisor: {start_up: 30s..40s, ");
+    let seconds = |text: &str| {
+        let (low, high) = Scenario::parse("mine.yaml", text).unwrap().broker_restart_time();
+        (low.as_ms() / 1_000, high.as_ms() / 1_000)
+    };
+    assert_eq!([seconds(&imported), seconds(&slow)], [(10, 20), (30, 40)]);
+}

@@ -119,6 +119,9 @@ pub(super) fn rounds(
         let Some(next) = next else { break };
         when.at = next;
     }
+    if count == MAX_ROUNDS && when.limit.is_some_and(|limit| when.at < limit) {
+        source.give_up(at, format_args!("only the first {MAX_ROUNDS} rounds before the `deadline` are imported"));
+    }
     let times = if count == 1 { "once".to_owned() } else { format!("{count} times") };
     let waits = if waits { ", but not while the one before lasts" } else { "" };
     let how = format!("{times}, every {}{waits}", show_span(every));

@@ -18,6 +18,9 @@ const FIELDS: &[&str] = &[
     "physicalMachines",
 ];
 
+/// Most combinations of labels that `In` expressions expand to.
+const MAX_ALTERNATIVES: usize = 1_000;
+
 /// The pods that `selector`, `mode` and `value` of `node` mean.
 pub(super) fn read(source: &mut Source<'_>, node: &Node) -> Whom {
     let pick = pick(source, node);
@@ -57,7 +60,13 @@ pub(super) fn read(source: &mut Source<'_>, node: &Node) -> Whom {
                 let label = format!("{key}={value}");
                 alternatives.iter().map(|labels| [labels.clone(), vec![label.clone()]].concat()).collect::<Vec<_>>()
             };
-            alternatives = values.iter().take(100).flat_map(with).take(1_000).collect();
+            if values.len().saturating_mul(alternatives.len()) > MAX_ALTERNATIVES {
+                source.give_up(
+                    selector.at,
+                    format_args!("only the first {MAX_ALTERNATIVES} label combinations are used"),
+                );
+            }
+            alternatives = values.iter().flat_map(with).take(MAX_ALTERNATIVES).collect();
         }
     }
     names.extend(alternatives.iter().filter(|labels| !labels.is_empty()).map(|labels| labels.join(",")));

@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::{draw, lookup};
+use crate::limits::Limits;
+use crate::shell::condition::MAX_ROUNDS;
 use crate::shell::lex::{self, Part};
 use crate::shell::parse::{self, Node, Simple};
 use models::time::Span;
@@ -31,6 +33,10 @@ pub(super) struct Variables {
     pub now: Span,
     /// What variables had been that the functions under way made their own.
     outside: Vec<BTreeMap<String, Option<String>>>,
+    /// Line of the command that is being read.
+    pub line: usize,
+    /// Limits that the script has reached, by line.
+    pub limits: Limits<usize>,
     /// Files beside the script.
     files: Arc<BTreeMap<String, String>>,
 }
@@ -45,7 +51,30 @@ impl Variables {
         if value.len() <= MAX_LENGTH {
             self.count += 1;
             self.values.insert(name.to_owned(), draw::numbered(value, self.count));
+        } else {
+            self.give_up(format_args!("`{name}` is longer than {MAX_LENGTH} bytes and keeps its previous value"));
         }
+    }
+
+    /// Records that the current command reached a limit.
+    pub(super) fn give_up(&self, what: impl std::fmt::Display) {
+        self.limits.reach(self.line, what);
+    }
+
+    /// Records that a loop or sequence was cut short.
+    pub(super) fn too_many_rounds(&self) {
+        self.give_up(format_args!("only the first {MAX_ROUNDS} values of a loop or sequence are followed"));
+    }
+
+    /// The output of `seq FIRST STEP LAST`.
+    fn sequence(&self, first: i64, step: i64, last: i64) -> String {
+        let is_within = |number: &i64| step > 0 && *number <= last || step < 0 && *number >= last;
+        let mut numbers = std::iter::successors(Some(first), |number| number.checked_add(step)).take_while(is_within);
+        let kept: Vec<String> = numbers.by_ref().take(MAX_ROUNDS).map(|number| number.to_string()).collect();
+        if kept.len() == MAX_ROUNDS && numbers.next().is_some() {
+            self.too_many_rounds();
+        }
+        kept.join(" ")
     }
 
     /// A function begins.
@@ -166,7 +195,7 @@ impl Variables {
             }
         }
         words.retain(|word| !word.is_empty() || given);
-        words.iter().flat_map(|word| braces(word)).collect()
+        words.iter().flat_map(|word| braces(word, self)).collect()
     }
 
     /// A word as one text.
@@ -306,9 +335,9 @@ impl Variables {
         let numbers: Option<Vec<i64>> = words.iter().skip(1).map(|word| word.parse().ok()).collect();
         match (words.first().copied(), numbers.as_deref()) {
             (Some("echo"), _) if !commands.contains('|') => words[1..].join(" "),
-            (Some("seq"), Some([last])) => sequence(1, 1, *last),
-            (Some("seq"), Some([first, last])) => sequence(*first, 1, *last),
-            (Some("seq"), Some([first, step, last])) => sequence(*first, *step, *last),
+            (Some("seq"), Some([last])) => self.sequence(1, 1, *last),
+            (Some("seq"), Some([first, last])) => self.sequence(*first, 1, *last),
+            (Some("seq"), Some([first, step, last])) => self.sequence(*first, *step, *last),
             (Some("echo"), _) => lookup::filtered(&commands).unwrap_or_else(|| format!("$({commands})")),
             (Some("date"), _) if words == ["date", "+%s"] => self.clock(),
             // An address stands for whose it is.
@@ -382,19 +411,8 @@ fn harmless(text: &str) -> String {
     text.replace(['"', '\'', '`'], "")
 }
 
-fn sequence(first: i64, step: i64, last: i64) -> String {
-    let mut numbers = Vec::new();
-    let mut number = first;
-    while numbers.len() < 10_000 && step != 0 && (if step > 0 { number <= last } else { number >= last }) {
-        numbers.push(number.to_string());
-        let Some(next) = number.checked_add(step) else { break };
-        number = next;
-    }
-    numbers.join(" ")
-}
-
 /// `{1..3}` and `{a,b}`, once in a word.
-fn braces(word: &str) -> Vec<String> {
+fn braces(word: &str, variables: &Variables) -> Vec<String> {
     let found = word.find('{').and_then(|open| Some((open, open + word[open..].find('}')?)));
     let Some((open, close)) = found.filter(|(open, _)| !word[..*open].ends_with('$')) else {
         return vec![word.to_owned()];
@@ -405,7 +423,7 @@ fn braces(word: &str) -> Vec<String> {
         && let (Ok(first), Ok(last)) = (first.parse::<i64>(), last.parse::<i64>())
     {
         let step = if first <= last { 1 } else { -1 };
-        return sequence(first, step, last).split(' ').map(with).collect();
+        return variables.sequence(first, step, last).split(' ').map(with).collect();
     }
     if inner.contains(',') && !inner.contains(['"', ' ', ':']) {
         return inner.split(',').map(with).collect();

@@ -1,5 +1,6 @@
 //! What a machine's packet filter does, whichever tool wrote its rules.
 
+use super::expand::Variables;
 use crate::experiments::step::Whom;
 use crate::experiments::timeline::Effect;
 use crate::fault::{Fault, LostRoute, Mode, Ports, Route};
@@ -68,12 +69,13 @@ impl Filter {
     }
 
     /// What all rules together do on the machine `here`.
-    pub(super) fn effects(&self, here: &str) -> Vec<Effect> {
+    pub(super) fn effects(&self, here: &str, variables: &Variables) -> Vec<Effect> {
         let mut effects = Vec::new();
         for hook in ["INPUT", "OUTPUT", "FORWARD"] {
             let mut reading = Reading {
                 filter: self,
                 here,
+                variables,
                 hook,
                 effects: &mut effects,
                 spared: Vec::new(),
@@ -92,6 +94,8 @@ impl Filter {
 struct Reading<'a> {
     filter: &'a Filter,
     here: &'a str,
+    /// Receives the limits that are reached.
+    variables: &'a Variables,
     hook: &'a str,
     effects: &'a mut Vec<Effect>,
     /// What was accepted further up.
@@ -106,8 +110,13 @@ impl<'a> Reading<'a> {
     fn chain(&mut self, chain: &str, depth: usize) {
         let filter = self.filter;
         for rule in filter.rules.iter().filter(|rule| rule.chain == chain) {
-            if self.over || self.left == 0 {
+            if self.over {
                 return;
+            }
+            if self.left == 0 {
+                return self
+                    .variables
+                    .give_up(format_args!("only the first {MAX_RULES} packet filter rules are followed"));
             }
             self.left -= 1;
             match &rule.verdict {
@@ -117,7 +126,9 @@ impl<'a> Reading<'a> {
                     self.spared.push(&rule.matches);
                 }
                 Verdict::Jump(chain) if depth < MAX_JUMPS => self.chain(chain, depth + 1),
-                Verdict::Jump(_) => {}
+                Verdict::Jump(_) => {
+                    self.variables.give_up(format_args!("chains nested more than {MAX_JUMPS} deep are not followed"));
+                }
                 verdict => {
                     self.hit(&rule.matches, verdict);
                     self.over |= rule.matches == Matches::default();

@@ -94,7 +94,7 @@ pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) 
     if name.starts_with("ip6") {
         shell.differs("the simulated network knows no IPv6: the rule counts for all packets");
     }
-    let effects = filter.effects(&shell.here);
+    let effects = filter.effects(&shell.here, &shell.variables);
     shell.timeline.set(&state, effects, line);
     shell.filters.insert(state, filter);
     Ok(Done::Taken)

@@ -9,6 +9,7 @@ use crate::experiments::document::{self, Source, items, list};
 use crate::experiments::step::{Verdict, Whom};
 use crate::experiments::timeline::Effect;
 use crate::fault::{Fault, Mode, Route};
+use crate::limits;
 use crate::yaml::node::Node;
 
 /// Longest file that is remembered.
@@ -28,8 +29,11 @@ fn text(shell: &Shell, words: &[String]) -> Option<String> {
 pub(super) fn write(shell: &mut Shell, words: &[String]) {
     if let (Some("cat"), Some(file), Some(text)) =
         (words.first().map(String::as_str), behind(words, ">"), behind(words, "<<"))
-        && text.len() <= MAX_WRITTEN
     {
+        if text.len() > MAX_WRITTEN {
+            return shell
+                .warn(limits::reached(format_args!("`{file}` is longer than {MAX_WRITTEN} bytes and is not read")));
+        }
         let text = shell.variables.put_into(text);
         shell.written.insert(file.to_owned(), text);
     }

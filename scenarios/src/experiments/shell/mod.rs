@@ -32,7 +32,7 @@ use models::time::Span;
 use self::expand::Variables;
 use super::netem::severity_of;
 use super::step::{Experiment, HERE, Remark, Severity, Step, Verdict};
-use super::timeline::Timeline;
+use super::timeline::{MAX_HITS, Timeline};
 use super::{Given, Problem};
 use crate::shell::parse::{self, Node};
 use crate::shell::{lex, placeholder};
@@ -206,6 +206,10 @@ impl Shell {
 
     pub(super) fn finish(mut self) -> Experiment {
         let lasts = self.timeline.now;
+        if let Some(line) = self.timeline.overflow {
+            self.variables.limits.reach(line, format_args!("only the first {MAX_HITS} faults are imported"));
+        }
+        self.steps.extend(self.variables.limits.take().map(|(text, line)| Step::gave_up(line, text)));
         let mut hits = self.timeline.finish();
         for (line, words) in draw::settle(&mut hits) {
             let text = "whom the script draws once is the first one here, each time";
@@ -234,6 +238,7 @@ impl Shell {
     pub(super) fn told(&mut self, line: usize, words: &[String]) {
         let before = (std::mem::take(&mut self.remarks), std::mem::take(&mut self.differences));
         let place = self.steps.len();
+        self.variables.line = line;
         let told = super::shortened(&draw::plain(&words.join(" ")));
         let outside = std::mem::replace(&mut self.timeline.words, told.clone());
         // Whoever asks for help does nothing.

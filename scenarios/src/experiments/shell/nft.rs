@@ -105,8 +105,9 @@ fn filter(shell: &mut Shell) -> &mut Filter {
 
 fn apply(shell: &mut Shell, line: usize) {
     let here = shell.here.clone();
-    let effects = filter(shell).effects(&here);
-    shell.timeline.set(&format!("filter:{}", shell.here), effects, line);
+    let state = format!("filter:{here}");
+    let effects = shell.filters.entry(state.clone()).or_default().effects(&here, &shell.variables);
+    shell.timeline.set(&state, effects, line);
 }
 
 /// A base chain is one that a hook jumps to.

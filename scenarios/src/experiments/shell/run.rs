@@ -5,7 +5,8 @@ use models::time::Span;
 use super::Shell;
 use super::options::is_all_arguments;
 use crate::experiments::step::{NOT_REACHED, Step, Verdict};
-use crate::shell::condition::{counted, holds};
+use crate::limits::Limits;
+use crate::shell::condition::{MAX_ROUNDS, counted, holds};
 use crate::shell::lex::Part;
 use crate::shell::parse::{Node, Simple};
 use crate::shell::{lex, parse};
@@ -77,6 +78,7 @@ impl Shell {
 
     fn run(&mut self, node: &Node) {
         self.variables.now = self.timeline.now;
+        self.variables.line = first_line(std::slice::from_ref(node)).unwrap_or(self.variables.line);
         match node {
             Node::Pipeline(commands) => self.pipeline(commands),
             Node::Then { first, second, or } => {
@@ -125,9 +127,13 @@ impl Shell {
             }
             Node::Count { head, body } => {
                 let value = |name: &str| self.variables.get(name)?.parse().ok();
-                let (name, values) = counted(head, value).unwrap_or_else(|| (String::new(), vec![0]));
+                let (name, values) = counted(head, value).unwrap_or_else(|| (String::new(), 0..1));
                 let before = self.timeline.count();
-                for (index, value) in values.into_iter().enumerate() {
+                for (index, value) in values.enumerate() {
+                    if index == MAX_ROUNDS {
+                        self.variables.too_many_rounds();
+                        break;
+                    }
                     self.variables.set(&name, value.to_string());
                     if !self.round(body, index, before) {
                         break;
@@ -142,6 +148,14 @@ impl Shell {
                 self.functions.insert(name.clone(), body.clone());
             }
         }
+    }
+
+    /// Whether one more call would exceed the depth limit. Records the limit if so.
+    fn is_too_deep(&self) -> bool {
+        if self.depth >= MAX_DEPTH {
+            self.variables.give_up(format_args!("calls nested more than {MAX_DEPTH} deep are not followed"));
+        }
+        self.depth >= MAX_DEPTH
     }
 
     fn is_enough(&self) -> bool {
@@ -160,7 +174,7 @@ impl Shell {
             let most = match goes_on {
                 Some(false) => break,
                 Some(true) if endless => ROUNDS,
-                Some(true) => 10_000,
+                Some(true) => MAX_ROUNDS,
                 // It waits for something that comes sooner or later.
                 None => 1,
             };
@@ -174,6 +188,9 @@ impl Shell {
             if round >= most || !may_go_on || (endless && self.timeline.now == before) {
                 break;
             }
+        }
+        if round == MAX_ROUNDS && self.outcome(condition) != Some(until) {
+            self.variables.too_many_rounds();
         }
         if endless && round == ROUNDS {
             for step in self.steps[first..].iter_mut().filter(|step| !step.words.starts_with("sleep")) {
@@ -353,7 +370,9 @@ impl Shell {
     /// The same shell for commands that may not run here.
     fn twin(&mut self) -> Self {
         let steps = std::mem::take(&mut self.steps);
-        let twin = Self { depth: self.depth + 1, ..self.clone() };
+        let mut twin = Self { depth: self.depth + 1, ..self.clone() };
+        // A limit in commands that do not run changes nothing.
+        twin.variables.limits = Limits::default();
         self.steps = steps;
         twin
     }
@@ -458,6 +477,10 @@ impl Shell {
     /// One command.
     fn step(&mut self, line: usize, words: &[String]) {
         self.count += 1;
+        if self.count >= MAX_COMMANDS {
+            self.variables
+                .give_up(format_args!("stopped after {MAX_COMMANDS} commands; the rest of the script is not read"));
+        }
         if self.is_enough() {
             return;
         }
@@ -501,7 +524,9 @@ impl Shell {
     pub(super) fn ask(&mut self, line: usize, value: &str) {
         let Some(inner) = value.strip_prefix("$(").and_then(|value| value.strip_suffix(')')) else { return };
         if inner.len() > MAX_COMMAND {
-            return;
+            return self
+                .variables
+                .give_up(format_args!("a command of more than {MAX_COMMAND} bytes in `$(...)` is not read"));
         }
         self.doubt(inner);
         let words: Vec<String> = super::process::first_command(inner).split_whitespace().map(str::to_owned).collect();
@@ -514,7 +539,7 @@ impl Shell {
     }
 
     pub(super) fn call(&mut self, body: &[Node], arguments: &[String]) {
-        if self.depth >= MAX_DEPTH {
+        if self.is_too_deep() {
             return;
         }
         let arguments = arguments.iter().take_while(|word| !matches!(word.as_str(), ">" | "<<")).cloned().collect();
@@ -534,7 +559,7 @@ impl Shell {
 
     /// The commands of a file that is read in.
     pub(super) fn run_deeper(&mut self, nodes: &[Node]) {
-        if self.depth < MAX_DEPTH {
+        if !self.is_too_deep() {
             self.depth += 1;
             self.run_all(nodes);
             self.depth -= 1;

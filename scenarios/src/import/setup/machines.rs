@@ -11,6 +11,7 @@ use crate::import::images::Image;
 use crate::import::release::Named;
 use crate::import::several::File;
 use crate::import::{Assumption, Beside, Kind, kind_of_options, project};
+use crate::limits;
 
 /// Most files, and most processes, of all machines together.
 const MAX_FILES: usize = 1_000;
@@ -69,9 +70,21 @@ impl<'a> Machines<'a> {
     pub(in crate::import) fn goes_on(&mut self, origin: &Origin) -> bool {
         self.steps += 1;
         if self.steps == MAX_STEPS {
-            self.remark(origin, format!("nothing is followed beyond {MAX_STEPS} steps"));
+            self.limit(origin, format_args!("stopped after {MAX_STEPS} commands and tasks; the rest is not followed"));
         }
         self.steps < MAX_STEPS
+    }
+
+    /// Reports a limit that leaves the import incomplete.
+    pub(in crate::import) fn limit(&mut self, origin: &Origin, what: impl std::fmt::Display) {
+        self.remark(origin, limits::reached(what));
+    }
+
+    /// Reports that `file` is dropped, at the place that wrote its last line.
+    fn too_many_files(&mut self, file: &Text) {
+        if let Some(line) = file.lines.last() {
+            self.limit(&line.origin, format_args!("only {MAX_FILES} files and {MAX_FILES} servers are tracked"));
+        }
     }
 
     pub(in crate::import) fn remark(&mut self, origin: &Origin, text: String) {
@@ -84,7 +97,10 @@ impl<'a> Machines<'a> {
     /// Says that something is done to a file of a server which is not done here.
     pub(in crate::import) fn not_followed(&mut self, origin: &Origin, what: &str, path: &str) {
         if is_configuration(path) && !paths::is_spare(path) {
-            self.remark(origin, format!("{what} is not followed: `{}` may have other settings than here", name(path)));
+            self.remark(
+                origin,
+                format!("{what} is not followed: `{}` may differ from the simulated settings", name(path)),
+            );
         }
     }
 
@@ -176,6 +192,8 @@ impl<'a> Machines<'a> {
         self.files.retain(|other| (&other.host, &other.path) != (&file.host, &file.path));
         if self.files.len() < MAX_FILES {
             self.files.push(file);
+        } else {
+            self.too_many_files(&file.text);
         }
     }
 
@@ -189,7 +207,10 @@ impl<'a> Machines<'a> {
             text.has_gap = false;
         }
         if let Some(guess) = self.guess.clone().filter(|_| is_configuration(path) && !paths::is_spare(path)) {
-            self.remark(&guess, "a condition that only the machine can decide lets the files be changed".to_owned());
+            self.remark(
+                &guess,
+                "this condition depends on the host; following the branch that changes the files".to_owned(),
+            );
         }
         // A service may run ZooKeeper with the file that Kafka ships, which nothing else names then.
         let services = text
@@ -253,6 +274,8 @@ impl<'a> Machines<'a> {
     pub(super) fn start(&mut self, host: &str, path: &str, text: Text) {
         if self.started.len() < MAX_FILES {
             self.started.push(Stored { host: host.to_owned(), path: path.to_owned(), text, is_written: true });
+        } else {
+            self.too_many_files(&text);
         }
     }
 

@@ -126,7 +126,7 @@ pub(super) fn source(text: &Text, findings: &mut Findings) -> Source {
     found.errors.into_iter().for_each(|it| findings.error(place(it.line), it.message));
     found.assumptions.into_iter().for_each(|it| findings.assume(place(it.line), it.text));
     if text.is_shipped {
-        let text = "what the set-up does not change is as in the files that Kafka and ZooKeeper ship";
+        let text = "settings that the set-up does not change keep the values that Kafka and ZooKeeper ship with";
         findings.assume(Place { file: &first.file, line: first.line }, text);
     }
     let end = text.lines.iter().filter(|line| line.origin.file == first.file).map(|line| line.origin.line).max();

@@ -41,6 +41,11 @@ pub(in crate::import) struct Text {
 }
 
 impl Text {
+    /// Describes the size beyond which lines are dropped.
+    pub(in crate::import) fn limit() -> String {
+        format!("only the first {MAX_LINES} lines of a file are read, and no line of more than {MAX_LENGTH} bytes")
+    }
+
     /// What nobody knows.
     pub(in crate::import) fn unknown() -> Self {
         Self { has_gap: true, ..Self::default() }

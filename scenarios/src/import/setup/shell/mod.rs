@@ -82,7 +82,7 @@ impl Shell<'_, '_> {
     /// Commands that stand elsewhere.
     fn deeper(&mut self, nodes: &[Node], origin: &Origin, out: &mut Text) -> Status {
         if self.depth >= MAX_DEPTH {
-            self.machines.remark(&self.origin, format!("calls are not followed more than {MAX_DEPTH} deep"));
+            self.machines.limit(&self.origin, format_args!("calls nested more than {MAX_DEPTH} deep are not followed"));
             return None;
         }
         let outside = std::mem::replace(&mut self.origin, origin.clone());
@@ -128,6 +128,13 @@ impl Shell<'_, '_> {
             self.leaves = Some(Leave::Script);
             return None;
         }
+        // A loop has no line of its own, so remarks on its values point at its first command.
+        if let Node::For { body, .. } | Node::Count { body, .. } = node
+            && let Some(Node::Pipeline(commands)) = body.first()
+            && let Some(command) = commands.first()
+        {
+            self.origin.line = command.line;
+        }
         match node {
             Node::Pipeline(commands) => return self.pipeline(commands, None, out),
             Node::Then { .. } => return self.chain(node, out),
@@ -142,7 +149,9 @@ impl Shell<'_, '_> {
                 let bounds = head.split([';', '<', '=']).take(6);
                 let bounds: BTreeMap<&str, String> = bounds.map(|sum| (sum, self.sum(sum))).collect();
                 let (name, values) = match condition::counted(&head, |sum| bounds.get(sum)?.parse().ok()) {
-                    Some((name, values)) => (name, values.iter().map(i64::to_string).collect()),
+                    Some((name, values)) => {
+                        (name, self.capped(values.map(|value| value.to_string()), condition::MAX_ROUNDS))
+                    }
                     None => {
                         let name = head.split('=').next().unwrap_or_default();
                         (name.to_owned(), vec![words::open(name)])

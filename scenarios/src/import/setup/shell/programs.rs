@@ -118,11 +118,11 @@ impl Shell<'_, '_> {
                 let text = arguments[flags..].join(" ");
                 if arguments[..flags].iter().any(|flag| flag.contains('e')) { unescaped(&text) } else { text }
             }
-            "printf" => formatted(first, arguments.get(1..).unwrap_or_default()),
+            "printf" => formatted(first, &self.capped(arguments.iter().skip(1).cloned(), words::MAX_ELEMENTS)),
             "expr" => self.sum(&arguments.join(" ")),
             "seq" => match arguments.iter().map(number).collect::<Option<Vec<i64>>>().as_deref() {
-                Some([last]) => words::sequence(1, *last).collect::<Vec<_>>().join("\n"),
-                Some([first, last] | [first, 1, last]) => words::sequence(*first, *last).collect::<Vec<_>>().join("\n"),
+                Some([last]) => self.sequence(1, *last).join("\n"),
+                Some([first, last] | [first, 1, last]) => self.sequence(*first, *last).join("\n"),
                 _ => words::open("seq"),
             },
             "hostname" if !self.host.is_empty() => self.host.clone(),
@@ -300,5 +300,5 @@ fn formatted(format: &str, values: &[String]) -> String {
         let values = values.iter().map(String::as_str).chain(std::iter::repeat(""));
         pieces.iter().zip(values).flat_map(|(piece, value)| [*piece, value]).collect()
     };
-    values.chunks(pieces.len() - 1).take(256).map(once).collect()
+    values.chunks(pieces.len() - 1).map(once).collect()
 }

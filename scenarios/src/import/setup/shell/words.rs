@@ -8,7 +8,7 @@ use crate::shell::lex::{self, Kind, Part};
 
 /// Longest value, and most elements of a list.
 const MAX_LENGTH: usize = 20_000;
-const MAX_ELEMENTS: usize = 256;
+pub(super) const MAX_ELEMENTS: usize = 256;
 /// Longest sum, and longest text within `${...}`: both may hold further ones.
 const MAX_INNER: usize = 300;
 
@@ -44,8 +44,40 @@ impl Shell<'_, '_> {
         self.variables.insert(name.to_owned(), vec![("0".to_owned(), value)]);
     }
 
+    /// Returns the first `most` items, and reports if there are more.
+    pub(super) fn capped<T>(&mut self, items: impl IntoIterator<Item = T>, most: usize) -> Vec<T> {
+        let mut items: Vec<T> = items.into_iter().take(most + 1).collect();
+        if items.len() > most {
+            self.machines
+                .limit(&self.origin, format_args!("only the first {most} elements of a list or loop are followed"));
+            items.truncate(most);
+        }
+        items
+    }
+
+    /// The numbers from `first` to `last`.
+    pub(super) fn sequence(&mut self, first: i64, last: i64) -> Vec<String> {
+        self.capped((first..=last).map(|number| number.to_string()), MAX_ELEMENTS)
+    }
+
+    /// Expands `{1..3}` and `{a,b}`, once in a word.
+    fn braces(&mut self, word: &str) -> Vec<String> {
+        let mut several = || {
+            let (at, _) = word.match_indices('{').find(|(at, _)| !word[..*at].ends_with('$'))?;
+            let (inner, after) = word[at + 1..].split_once('}')?;
+            let middles: Vec<String> = match inner.split_once("..") {
+                Some((first, last)) => self.sequence(first.parse().ok()?, last.parse().ok()?),
+                None => self.capped(inner.split(',').map(str::to_owned), MAX_ELEMENTS),
+            };
+            (inner.contains([',', '.']))
+                .then(|| middles.iter().map(|middle| format!("{}{middle}{after}", &word[..at])).collect())
+        };
+        several().unwrap_or_else(|| vec![word.to_owned()])
+    }
+
     pub(super) fn set_list(&mut self, name: &str, values: impl Iterator<Item = String>) {
-        let numbered = values.take(MAX_ELEMENTS).enumerate().map(|(index, value)| (index.to_string(), value));
+        let numbered =
+            self.capped(values, MAX_ELEMENTS).into_iter().enumerate().map(|(index, value)| (index.to_string(), value));
         self.variables.insert(name.to_owned(), numbered.collect());
     }
 
@@ -69,7 +101,7 @@ impl Shell<'_, '_> {
         let mut list = if left == name { Vec::new() } else { self.variables.remove(name).unwrap_or_default() };
         if is_list {
             list.retain(|(_, value)| !value.is_empty());
-            for element in value.split_whitespace().flat_map(braces) {
+            for element in value.split_whitespace().flat_map(|word| self.braces(word)) {
                 let keyed = element.strip_prefix('[').and_then(|rest| rest.split_once("]="));
                 list.push(keyed.map_or((list.len().to_string(), element.clone()), |(key, value)| {
                     (key.to_owned(), value.to_owned())
@@ -81,7 +113,7 @@ impl Shell<'_, '_> {
             let value = old.filter(|_| left.ends_with('+')).unwrap_or_default() + value;
             list.push((key, if value.len() > MAX_LENGTH { open(name) } else { value }));
         }
-        list.truncate(MAX_ELEMENTS);
+        let list = self.capped(list, MAX_ELEMENTS);
         self.variables.insert(name.to_owned(), list);
         true
     }
@@ -123,7 +155,7 @@ impl Shell<'_, '_> {
             return arguments.clone();
         }
         let mut words = vec![String::new()];
-        for part in word.iter().take(MAX_ELEMENTS) {
+        for part in self.capped(word, MAX_ELEMENTS) {
             let text = self.part(part);
             let mut pieces = text.split(|c: char| c.is_whitespace() && is_split(part));
             words.last_mut().into_iter().for_each(|last| last.push_str(pieces.next().unwrap_or_default()));
@@ -131,7 +163,7 @@ impl Shell<'_, '_> {
         }
         words.retain(|text| !text.is_empty() || !word.iter().any(is_split));
         let has_braces = word.iter().any(|part| matches!(part, Part::Text(text, false) if text.contains('{')));
-        if has_braces { words.iter().flat_map(|word| braces(word)).collect() } else { words }
+        if has_braces { words.iter().flat_map(|word| self.braces(word)).collect() } else { words }
     }
 
     /// A text with its variables and commands filled in, as in a here-document.
@@ -280,24 +312,4 @@ impl Shell<'_, '_> {
         let value = is_plain.then(|| jinja::environment().compile_expression(&sum).and_then(|it| it.eval(())).ok());
         value.flatten().map_or_else(|| open("sum"), |value| value.to_string())
     }
-}
-
-/// The numbers from `first` to `last`.
-pub(super) fn sequence(first: i64, last: i64) -> impl Iterator<Item = String> {
-    (first..=last).take(MAX_ELEMENTS).map(|number| number.to_string())
-}
-
-/// `{1..3}` and `{a,b}`, once in a word.
-fn braces(word: &str) -> Vec<String> {
-    let several = || {
-        let (at, _) = word.match_indices('{').find(|(at, _)| !word[..*at].ends_with('$'))?;
-        let (inner, after) = word[at + 1..].split_once('}')?;
-        let middles: Vec<String> = match inner.split_once("..") {
-            Some((first, last)) => sequence(first.parse().ok()?, last.parse().ok()?).collect(),
-            None => inner.split(',').take(MAX_ELEMENTS).map(str::to_owned).collect(),
-        };
-        (inner.contains([',', '.']))
-            .then(|| middles.iter().map(|middle| format!("{}{middle}{after}", &word[..at])).collect())
-    };
-    several().unwrap_or_else(|| vec![word.to_owned()])
 }
