@@ -5,7 +5,6 @@ use std::fmt;
 use models::time::Span;
 
 use crate::cluster::ZooKeeperServer;
-use crate::fault::{Fault, ProcessSelector};
 use crate::scenario::Scenario;
 use crate::units::show_span;
 
@@ -67,31 +66,6 @@ impl fmt::Display for SessionsAtRisk {
             Some((line, file)) => write!(f, " `{line}` in {file} prevents it."),
             None => write!(f, " A longer `zookeeper.session.timeout.ms` within `maxSessionTimeout` prevents it."),
         }
-    }
-}
-
-/// A rolling restart in a scenario whose brokers start in no time, so that it looks cheaper than it is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct InstantRestarts;
-
-impl InstantRestarts {
-    /// Returns the warning if the scenario restarts brokers one after another and says nothing of how long that takes.
-    pub fn of(scenario: &Scenario) -> Option<Self> {
-        let mut moments = scenario.faults.iter().filter_map(|planned| match planned.fault {
-            Fault::Restart { process: ProcessSelector::Broker(_), delay: Span::ZERO, .. } => Some(planned.at),
-            _ => None,
-        });
-        let is_rolling = moments.next().is_some_and(|first| moments.any(|at| at != first));
-        (is_rolling && scenario.broker_start_up.is_none() && scenario.start_up.1 == Span::ZERO).then_some(Self)
-    }
-}
-
-impl fmt::Display for InstantRestarts {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(
-            "restarted brokers start in 0 s in this scenario, so the rolling restart looks cheaper than it is. Set a \
-             realistic time, such as `supervisor: {broker_start_up: 10s..20s}`.",
-        )
     }
 }
 

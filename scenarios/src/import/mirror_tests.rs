@@ -29,7 +29,7 @@ fn the_file_alone_is_enough() {
     assert!(scenario.is_sound(), "{}", scenario.to_yaml());
     let said = |text: &str| assert!(remarks.iter().any(|remark| remark.contains(text)), "{text}: {remarks:?}");
     said("mirroring everything");
-    said("MirrorMaker runs in b, beside cluster b");
+    said("MirrorMaker runs in b, next to cluster b");
     said("Ignored (not simulated): config.storage.replication.factor");
 }
 

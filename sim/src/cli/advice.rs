@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 
 use scenarios::Scenario;
-use scenarios::advice::{InstantRestarts, SessionsAtRisk};
+use scenarios::advice::SessionsAtRisk;
 
 /// What these settings let a partition do that others would not, and which setting prevents it.
 pub(super) fn warnings(scenario: &Scenario) -> Vec<String> {
@@ -13,8 +13,7 @@ pub(super) fn warnings(scenario: &Scenario) -> Vec<String> {
         let whose = if name.is_empty() { String::new() } else { format!("{name}: ") };
         SessionsAtRisk::of(&scenario).map(|risk| format!("{whose}{risk}"))
     };
-    let restarts = InstantRestarts::of(scenario).map(|warning| warning.to_string());
-    scenario.cluster_ids().filter_map(of).chain(restarts).collect()
+    scenario.cluster_ids().filter_map(of).collect()
 }
 
 /// Prints them on top of a report.

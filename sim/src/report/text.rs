@@ -46,7 +46,8 @@ pub fn header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> String 
         && most > Span::ZERO
     {
         let range = if least == most { about(most) } else { format!("{} to {}", about(least), about(most)) };
-        let _ = writeln!(out, "start-up   a server takes {range} to start");
+        let who = if scenario.broker_start_up.is_some() { "a restarted broker" } else { "a server" };
+        let _ = writeln!(out, "start-up   {who} takes {range} to start");
     } else if schedule.faults.iter().any(|timed| matches!(timed.fault, Fault::Restart { .. })) {
         out.push_str(
             "start-up   servers start instantly, so restarts look cheaper than they are; set `supervisor.start_up`\n",

@@ -118,7 +118,8 @@ fn a_rolling_restart_without_start_up_time_gets_a_warning() {
     let folder = zones(&[("instant.yaml", roll), ("slow.yaml", &format!("{roll}supervisor: {{broker_start_up: 1s}}"))]);
     for (file, is_warned) in [("instant.yaml", true), ("slow.yaml", false)] {
         let run = exits(0, folder.path(), &[&["run", file], &SMALL]);
-        assert_eq!(run.contains("restarted brokers start in 0 s"), is_warned, "{run}");
+        assert_eq!(run.contains("start instantly"), is_warned, "{run}");
+        assert_eq!(run.contains("a restarted broker takes 1"), !is_warned, "{run}");
     }
 }
 
