@@ -45,7 +45,7 @@ fn dr_and_run_agree_on_the_outage_of_a_failover() {
     let operator = Operator { detect: exactly(0), decide: exactly(300), returns: exactly(30), ..Operator::default() };
     let figures = measure(&scenario, Strategy::ActivePassive, &[Disaster::SiteLost], &operator, 1).unwrap()[0];
     let outage = answer.impact.write_outage();
-    assert!(outage > Span::from_secs(330), "{outage:?}");
+    assert_eq!(outage, Span::from_secs(330), "the standby producer starts 30 s after the failover");
     assert_eq!((figures.rto, figures.write_outage), (Some(outage), outage));
 }
 
