@@ -34,7 +34,7 @@ fn typed(page: &str) -> Vec<Vec<String>> {
     let lines = blocks(page, "sh").flat_map(str::lines);
     let command = |line: &str| {
         let words = line.strip_prefix("sim ").or_else(|| line.split_once("-p sim -- ").map(|(_, words)| words))?;
-        let words = words.split([';', '|', '>']).next().unwrap_or(words);
+        let words = words.split([';', '|', '>', '&']).next().unwrap_or(words);
         // A comment goes, as in a shell.
         shlex::split(words)
     };
