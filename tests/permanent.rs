@@ -42,7 +42,7 @@ fn a_sound_cluster_recovers_without_the_lost_part() {
     ] {
         let mut ends = 0;
         let finished = watch(&with_fault(base, fault), 0, |seen| {
-            ends += u32::from(matches!(seen.what, Observation::FaultEnd { .. }))
+            ends += u32::from(matches!(seen.what, Observation::FaultEnd { .. }));
         });
         assert_eq!((complaints(&finished), ends), (Vec::new(), 0), "{base}: {fault}");
         let waived: Vec<_> =

@@ -24,7 +24,7 @@ pub enum DefectsCommand {
     Verify(VerifyArgs),
     /// Switch one defect on at a time and fuzz until something breaks: schedules and seconds to the first failure, share of failing
     /// schedules with its 95 % interval, and what the failure shrinks to.
-    Hunt(HuntArgs),
+    Hunt(Box<HuntArgs>),
 }
 
 /// `sim defects verify`.
