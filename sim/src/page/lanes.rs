@@ -185,7 +185,7 @@ impl Processes {
             }
             Observation::ZkRole { role, epoch, .. } => member.role = Some((*role, *epoch)),
             Observation::QuorumRole { role, .. } if member.lane.kind == "controller" => {
-                member.quorum_role = Some(*role)
+                member.quorum_role = Some(*role);
             }
             Observation::Metric { metric: Metric::LeaderCount, value, .. } => return member.count_leaders(at, *value),
             // Followers commit the same records later.
