@@ -20,6 +20,8 @@ pub(super) enum Reason {
         voters: Vec<ProcessId>,
         votes: usize,
         lost: usize,
+        /// Whether the placement of the voters is at fault: one site, which holds half of them or more, is down or cut off.
+        is_site_failure: bool,
     },
     MinoritySide {
         producer: ProcessId,
@@ -195,7 +197,7 @@ impl<'a> Diagnosis<'a> {
             return self.no_quorum().unwrap_or(Reason::IsrTooSmall { in_sync: partition.isr.len() });
         }
         match partition.replaced {
-            Some((former, at)) if at >= since && !state.reaches(producer, former) => {
+            Some((former, at)) if at >= since && !(state.reaches(producer, former) && self.has_session(former)) => {
                 Reason::StaleLeader { producer, former }
             }
             _ => self.other(&involved),
@@ -248,7 +250,13 @@ impl<'a> Diagnosis<'a> {
         self.session_servers.is_empty().then(|| {
             let is_lost = |voter: &&ProcessId| !state.is_running(**voter) || state.without_vote.contains(voter);
             let votes = state.voters.iter().map(|voter| state.votes(*voter)).max().unwrap_or(0);
-            Reason::NoQuorum { voters: state.voters.clone(), votes, lost: state.voters.iter().filter(is_lost).count() }
+            let (all, lost) = (state.voters.len(), state.voters.iter().filter(is_lost).count());
+            let is_critical = |voter: &ProcessId| {
+                let mut site = state.voters.iter().filter(|other| state.site(**other) == state.site(*voter));
+                site.clone().count() * 2 >= all && (lost == 0 || site.all(|other| !state.is_running(*other)))
+            };
+            let is_site_failure = state.scenario.others.is_empty() && state.voters.iter().any(is_critical);
+            Reason::NoQuorum { voters: state.voters.clone(), votes, lost, is_site_failure }
         })
     }
 

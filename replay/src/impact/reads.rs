@@ -120,7 +120,9 @@ impl Reads {
         let (from, end) = (cursor.unread, offset + values.len() as u64);
         cursor.consumer = seen.process;
         if offset > from {
-            let cause = if log.start > from { CauseId::Retention } else { CauseId::OffsetReset };
+            // A member resumes from the committed offset, which may be below the last record read.
+            let invalid = if let Observation::PositionReset { from, .. } = seen.what { from } else { from };
+            let cause = if log.start > invalid { CauseId::Retention } else { CauseId::OffsetReset };
             cursor.jumps.push(Jump { at: seen.at, from, to: offset, cause });
         }
         // Records that are read again are not late, and neither is a record that replaced a lost one at the same offset.

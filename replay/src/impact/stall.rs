@@ -99,7 +99,7 @@ impl Reason {
         let name = |process: &ProcessId| state.name(*process);
         let (min_isr, quorum) = (state.min_isr, quorum_name(state));
         match self {
-            Self::NoQuorum { voters, votes, lost } => no_quorum(voters, *votes, *lost, state),
+            Self::NoQuorum { voters, votes, lost, .. } => no_quorum(voters, *votes, *lost, state),
             Self::MinoritySide { producer } => format!(
                 "{} was on the minority side of the network partition: the brokers that it could reach were cut off from {quorum} \
                  and could neither lead nor shrink an ISR.",
@@ -165,7 +165,9 @@ impl Reason {
             Self::Election if state.is_kraft() => {
                 "The controller quorum had no leader and was holding elections.".to_owned()
             }
-            Self::Election => "ZooKeeper or the brokers were electing a new leader or controller.".to_owned(),
+            Self::Election => {
+                "ZooKeeper had no leader, or Kafka no controller, until an election completed.".to_owned()
+            }
             Self::StaleLeader { producer, former } => format!(
                 "{} kept waiting for the former leader {} after the failover, until its request timed out (request.timeout.ms={}).",
                 name(producer),
@@ -211,7 +213,7 @@ impl Reason {
 
     fn fix(&self, state: &State) -> Option<String> {
         Some(match self {
-            Self::NoQuorum { voters, .. } if placement(voters, state).iter().any(|(_, n)| n * 2 >= voters.len()) => {
+            Self::NoQuorum { is_site_failure: true, .. } => {
                 format!(
                     "Spread the {} over three sites so that none holds half of them; a witness site with one is enough.",
                     voter_name(state)
@@ -240,6 +242,7 @@ fn no_quorum(voters: &[ProcessId], votes: usize, lost: usize, state: &State) -> 
         placement(voters, state).iter().map(|(site, count)| format!("{count} in {site}")).collect();
     let (all, what, sites, needed) = (voters.len(), voter_name(state), sites.join(" + "), voters.len() / 2 + 1);
     let fact = match votes + lost >= all {
+        true if lost == all => format!("All {all} {what} ({sites}) were down"),
         true => format!("Only {} of the {all} {what} ({sites}) {} left", all - lost, were(all - lost)),
         false => format!("No side of the network partition had a majority of the {all} {what} ({sites})"),
     };

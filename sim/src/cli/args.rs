@@ -35,7 +35,7 @@ use super::tell::OutputFlags;
 ///
 /// A run is a pure function of scenario and seed. Without a subcommand, `sim --seed N` is `sim run stretch-cluster --seed N`.
 ///
-/// Exit status: 0 all laws held, 1 a law or an expectation of the scenario was broken, 2 bad input, 3 internal error or
+/// Exit status: 0 PASS or DEGRADED, 1 FAIL or a missed CI gate, 2 bad input, 3 internal error or
 /// a recorded run that goes otherwise, 130 interrupted, 143 ended by SIGTERM.
 #[derive(Debug, Parser)]
 #[command(name = "sim", version = crate::VERSION, args_conflicts_with_subcommands = true, max_term_width = 120)]
@@ -54,7 +54,7 @@ pub struct Cli {
 /// What to do.
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Run a scenario once and tell what happened.
+    /// Run a scenario once and report the verdict, the impact on clients, the causes and the timeline.
     Run(RunArgs),
     /// Repeat a recorded run, verify it at every checkpoint, and name the first difference; or look at it at any moment.
     Replay(ReplayArgs),
@@ -62,7 +62,7 @@ pub enum Command {
     ///
     /// Exit status: 0 PASS or DEGRADED, 1 FAIL (the file is still written; see `--exit-zero`), 2 bad input, 3 internal error.
     Report(ReportArgs),
-    /// Why did it break? Which faults it takes, and the chain of messages, timers and events that led to the breach.
+    /// Explain a failed or degraded run: its cause, the path of one affected record, and the faults that it needs.
     Explain(ExplainArgs),
     /// Show the inputs in which two runs differ, their first differing event, and the result of each.
     Diff(DiffArgs),
@@ -75,7 +75,7 @@ pub enum Command {
     Shrink(ShrinkArgs),
     /// Run many schedules drawn from seeds, keep what they broke, group it, and name the smallest seed of each failure.
     Fuzz(FuzzArgs),
-    /// Run many seeds and print what they reached: shares of seeds, facts judged by each law, failures.
+    /// Run many seeds of one scenario and print the range of outage, loss and recovery, with the worst seed.
     Survey(SurveyArgs),
     /// Tabulate write outage, lost records and recovery for each network partition or site failure, by duration.
     Outcomes(OutcomesArgs),

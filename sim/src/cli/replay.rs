@@ -1,12 +1,18 @@
 //! `sim replay`.
 
+use std::cell::RefCell;
+use std::convert::Infallible;
 use std::io::{self, Write};
+use std::ops::ControlFlow;
 use std::path::PathBuf;
 
 use clap::Args;
 use models::time::Instant;
 use replay::player::{self, Divergence, Verdict};
 use replay::record::{Checkpoint, Outcome, Record};
+use replay::subject::Subject;
+use scenarios::schedule::Schedule;
+use scenarios::{Scenario, Seeds};
 use serde_json::json;
 
 use super::args::Format;
@@ -14,8 +20,9 @@ use super::{Exit, Failure, doctor, input, output, travel};
 use crate::fuzz::case::Guarded;
 use crate::report::board::moment;
 use crate::report::command::{command, quoted};
-use crate::report::text;
-use crate::run::{Run, Simulator};
+use crate::report::outcome::{Report, Reporter};
+use crate::report::{text, verdict, violations};
+use crate::run::{Finished, Run};
 
 /// `sim replay`.
 #[derive(Debug, Args)]
@@ -57,9 +64,20 @@ pub(super) fn replay(args: &ReplayArgs) -> Result<Exit, Failure> {
     if !args.at.is_empty() {
         return travel::at(&record, &args.at, &mut out);
     }
-    let Ok(verdict) = player::replay(&record, &Guarded(Simulator));
+    let subject = Guarded(Reporting::default());
+    let Ok(verdict) = player::replay(&record, &subject);
     match args.format {
-        Format::Text => write!(out, "{}", words(&args.file.display().to_string(), &record, &verdict))?,
+        Format::Text => {
+            // A run that diverged is not the recorded one, and one that panicked has no report.
+            let report = subject.0.0.into_inner().filter(|_| matches!(verdict, Verdict::Same { .. }));
+            if let Some((finished, report)) = &report {
+                writeln!(out, "{}", verdict::text(&report.answer, &finished.judgement, false))?;
+            }
+            write!(out, "{}", words(&args.file.display().to_string(), &record, &verdict))?;
+            if let Some((finished, report)) = &report {
+                write!(out, "{}", text::timeline(&report.timeline, finished.start))?;
+            }
+        }
         Format::Json => writeln!(out, "{}", line(&record, &verdict))?,
     }
     Ok(match verdict {
@@ -67,6 +85,28 @@ pub(super) fn replay(args: &ReplayArgs) -> Result<Exit, Failure> {
         Verdict::Same { .. } => Exit::Broken,
         Verdict::Diverged(_) => Exit::Internal,
     })
+}
+
+/// The simulator, keeping the report of its last run.
+#[derive(Default)]
+struct Reporting(RefCell<Option<(Finished, Report)>>);
+
+impl Subject for Reporting {
+    type Error = Infallible;
+
+    fn run(
+        &self,
+        scenario: &Scenario,
+        seeds: Seeds,
+        schedule: &Schedule,
+        on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
+    ) -> Result<Outcome, Infallible> {
+        let mut reporter = Reporter::new(scenario);
+        let finished = Run::new(scenario.clone(), seeds, schedule).finish(&mut reporter, on_checkpoint);
+        let (outcome, report) = (finished.outcome.clone(), reporter.finish(&finished));
+        self.0.replace(Some((finished, report)));
+        Ok(outcome)
+    }
 }
 
 fn words(file: &str, record: &Record, verdict: &Verdict) -> String {
@@ -87,7 +127,10 @@ fn words(file: &str, record: &Record, verdict: &Verdict) -> String {
                 out.push_str(&format!("how likely      {}\n", command(["odds", file])));
             }
             if law(outcome) != law(&record.outcome) {
-                out.push_str(&format!("The laws have changed: the record says {}\n", ending(record, &record.outcome)));
+                out.push_str(&format!(
+                    "The invariants have changed; the record says: {}\n",
+                    ending(record, &record.outcome)
+                ));
             }
         }
         Verdict::Diverged(divergence) => out.push_str(&difference(file, record, divergence)),
@@ -103,10 +146,9 @@ fn law(outcome: &Outcome) -> Option<&str> {
 fn ending(record: &Record, outcome: &Outcome) -> String {
     match &outcome.violation {
         Some(broken) => {
-            let at = moment(broken.at, Instant::ZERO + record.scenario.phases.warm_up);
-            format!("BROKEN {} at {at}: {}", broken.law, broken.what)
+            violations::violated(&broken.law, broken.at, Instant::ZERO + record.scenario.phases.warm_up, &broken.what)
         }
-        None => "every law and expectation held".to_owned(),
+        None => "no invariant or expectation failed".to_owned(),
     }
 }
 

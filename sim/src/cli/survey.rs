@@ -16,10 +16,12 @@ use super::cut::CutArgs;
 use super::fuzz::args::Outputs;
 use super::fuzz::repeat::Repeat;
 use super::fuzz::session::Session;
+use super::gate::GateArgs;
 use super::repeat::Again;
 use super::{Exit, Failure, campaign as threads, output, plan};
 use crate::fuzz::campaign::{self, News};
 use crate::fuzz::case::Runner;
+use crate::fuzz::measured::Measured;
 use crate::fuzz::spec::{Spec, Strategy};
 use crate::kernel::{Observer, QueueKind};
 use crate::run::{Finished, Run};
@@ -43,6 +45,9 @@ pub struct SurveyArgs {
     /// The event queue: wheel, binary-heap, 4-ary-heap or radix-heap. It changes how fast runs are and nothing else.
     #[arg(long, value_name = "KIND", default_value = QueueKind::default().name(), value_parser = queue)]
     pub queue: QueueKind,
+    /// Also list every invariant with its number of checks.
+    #[arg(long, short_alias = 'v', visible_alias = "verbose")]
+    pub laws: bool,
     /// What is written, besides the report.
     #[command(flatten)]
     pub outputs: Outputs,
@@ -52,6 +57,9 @@ pub struct SurveyArgs {
     /// Changes to the scenario.
     #[command(flatten)]
     pub changes: Changes,
+    /// Limits on the impact.
+    #[command(flatten)]
+    pub gate: GateArgs,
 }
 
 fn queue(word: &str) -> Result<QueueKind, String> {
@@ -101,7 +109,7 @@ impl Surveyor {
         if all.is_empty() {
             return String::new();
         }
-        let mut out = String::from("\nfacts judged, breaches that the settings permit\n");
+        let mut out = String::from("\ninvariants: checks, and violations that the configuration allows\n");
         for (name, judged, permitted) in all {
             let _ = writeln!(out, "  {name:<26} {judged:>12} {permitted:>8}");
         }
@@ -133,16 +141,17 @@ pub(super) fn survey(args: &SurveyArgs) -> Result<Exit, Failure> {
         shard: (1, 1),
     };
     let swarm = spec.swarm().map_err(Failure::Input)?;
-    let session = RefCell::new(Session::new(&args.outputs, &spec, &scenario, None)?);
+    let session = RefCell::new(Session::new(&args.outputs, &spec, &scenario, None, args.gate.limits())?);
     let stop = threads::interruptible()?;
     let done = session.borrow().done();
-    let surveyor = Surveyor { queue: args.queue, judged: Mutex::default() };
+    let surveyor = Measured { inner: Surveyor { queue: args.queue, judged: Mutex::default() }, enabled: true };
     let ran =
         campaign::run(&spec, &swarm, &surveyor, jobs, &|seed| done.binary_search(&seed).is_ok(), &stop, &mut |news| {
             session.borrow_mut().on_news(news, &stop)
         });
     let ran = ran.and_then(|()| session.borrow_mut().on_news(News::Tick, &stop));
     let repeat = Repeat::Run(again);
-    let verdict = session.into_inner().finish(&args.outputs, &spec, &repeat, &surveyor.text())?;
+    let checks = if args.laws { surveyor.inner.text() } else { String::new() };
+    let verdict = session.into_inner().finish(&args.outputs, &spec, &repeat, &checks)?;
     Ok(verdict.despite(ran.err()))
 }

@@ -12,6 +12,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::guard::{Panicked, guard};
 use crate::kernel::Observer;
+use crate::report::answer::Metrics;
+use crate::report::limits::Limits;
 use crate::run::{Finished, Run};
 
 /// What came of a case; a line of `results.jsonl`.
@@ -29,6 +31,20 @@ pub struct CaseResult {
     pub reached: Vec<String>,
     /// What it broke first.
     pub failure: Option<Failure>,
+    /// Its impact on clients, if the campaign measured that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub metrics: Option<Metrics>,
+}
+
+impl CaseResult {
+    /// Fails a case that misses one of `limits`, unless it has failed already.
+    pub fn enforce(&mut self, limits: &Limits) {
+        let missed = self.metrics.as_ref().and_then(|metrics| limits.first_failure(metrics));
+        if let (None, Some((flag, what))) = (&self.failure, missed) {
+            let (law, signature) = (flag.to_owned(), String::new());
+            self.failure = Some(Failure { law, at_ns: self.virtual_ns, what, signature, faults: 0, replay: None });
+        }
+    }
 }
 
 /// What a case broke.
@@ -65,6 +81,17 @@ pub trait Runner: Sync {
         watcher: &mut impl Observer,
         on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
     ) -> Finished;
+
+    /// Like [`Self::run`], with the impact on clients if this runner measures it.
+    fn run_measured(
+        &self,
+        world: &Self::World,
+        case: &Case,
+        watcher: &mut impl Observer,
+        on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
+    ) -> (Finished, Option<Metrics>) {
+        (self.run(world, case, watcher, on_checkpoint), None)
+    }
 }
 
 /// Starts each world up once and forks it for each of its seeds.
@@ -119,13 +146,13 @@ pub fn run<R: Runner>(
 ) -> (CaseResult, Option<Box<Record>>) {
     let mut checkpoints = Vec::new();
     let finished = guard(|| {
-        runner.run(world, case, watcher, &mut |checkpoint| {
+        runner.run_measured(world, case, watcher, &mut |checkpoint| {
             checkpoints.push(checkpoint);
             ControlFlow::Continue(())
         })
     });
     let (outcome, inputs, reached) = match &finished {
-        Ok(finished) => {
+        Ok((finished, _)) => {
             let flags = finished.judgement.coverage.flags();
             let reached = flags.into_iter().filter(|(_, reached)| *reached).map(|(word, _)| word.to_owned());
             (finished.outcome.clone(), finished.delivered, reached.collect())
@@ -147,6 +174,7 @@ pub fn run<R: Runner>(
         virtual_ns: outcome.ended.as_ns(),
         reached,
         failure,
+        metrics: finished.ok().and_then(|(_, metrics)| metrics),
     };
     let record = result.failure.is_some().then(|| {
         Box::new(Record {

@@ -13,6 +13,7 @@ pub mod guided;
 pub mod hunt;
 #[cfg(feature = "cli")]
 pub mod junit;
+pub mod measured;
 pub mod memory;
 pub mod spec;
 pub mod store;

@@ -191,8 +191,10 @@ fn is_main(cause: &Cause, impact: &Impact) -> bool {
                 || impact.worst_stall().is_some_and(|stall| stall.causes.contains(&cause.id))
         }
         // Consumers are bound to be late during a write outage.
-        Symptom::ConsumerDelay => cause.duration >= WORTH_A_CAUSE && impact.consumer_delay() > impact.write_outage(),
-        Symptom::MetadataStall => cause.duration >= WORTH_A_CAUSE,
+        Symptom::ConsumerDelay => {
+            cause.duration >= WORTH_A_CAUSE && impact.consumer_delay() > impact.write_outage() + WORTH_A_CAUSE
+        }
+        Symptom::MetadataStall => cause.duration >= WORTH_A_CAUSE.max(impact.write_outage() * 2),
         _ => true,
     }
 }

@@ -80,7 +80,7 @@ impl Effects<'_> {
             self.add(
                 "no-producer",
                 idle > LONGEST_PASSING_OUTAGE,
-                format!("no producer was running for {}", about(idle)),
+                format!("no producer was running for {}", outage(idle)),
             );
         }
         let mut longest: BTreeMap<ProcessId, BTreeMap<TopicPartition, Span>> = BTreeMap::new();
@@ -109,11 +109,12 @@ impl Effects<'_> {
                 (false, _) => format!("{} of {}", grouped(count as u64), many(all as u64, "partition")),
             };
             let who = self.producers(cluster, &producers);
+            let each = if producers.len() > 1 && count < all { "each " } else { "" };
             let up_to = if count * producers.len() > 1 { "up to " } else { "" };
             self.add(
                 "write-outage",
                 degrades,
-                format!("{who} could not write to {partitions} for {up_to}{}", about(most)),
+                format!("{who} could not write to {partitions} {each}for {up_to}{}", outage(most)),
             );
         }
         if idle > Span::ZERO && idle < impact.write_outage() {
@@ -276,6 +277,12 @@ impl Effects<'_> {
             self.add("recovered", false, text);
         }
     }
+}
+
+/// The length of an outage. Rounding must not make one that degrades the run look like one that passes.
+fn outage(length: Span) -> String {
+    let is_just_above = length > LONGEST_PASSING_OUTAGE && about(length) == about(LONGEST_PASSING_OUTAGE);
+    if is_just_above { length.to_string() } else { about(length) }
 }
 
 fn recovered(judgement: &Judgement, is_permanent: bool) -> Option<String> {

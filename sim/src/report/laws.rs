@@ -74,7 +74,7 @@ pub fn permitted(reports: &[LawReport]) -> String {
     let mut out = String::new();
     for (reason, violations) in allowed(reports) {
         if out.is_empty() {
-            out.push_str("\nViolations that your configuration allows (invariant and count)\n");
+            out.push_str("\nViolations that your configuration allows (invariant and failed checks)\n");
         }
         let _ = writeln!(out, "  {reason}\n    {}", violations.join(", "));
     }

@@ -7,6 +7,9 @@ use scenarios::units::show_span;
 use super::answer::{Metrics, Status};
 use super::numbers::percent;
 
+/// The name under which campaigns list runs that fail only because they are degraded.
+pub const FAIL_ON_DEGRADED: &str = "--fail-on degraded";
+
 /// Limits that a run must meet besides its invariants and expectations. The default has none.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Limits {
@@ -60,7 +63,7 @@ impl Limits {
     /// The first reason for which a run fails the gate: the flag and a description.
     pub fn first_failure(&self, metrics: &Metrics) -> Option<(&'static str, String)> {
         let is_degraded = self.fail_on_degraded && metrics.status == Status::Degraded;
-        let degraded = || is_degraded.then(|| ("--fail-on degraded", metrics.headline.clone()));
+        let degraded = || is_degraded.then(|| (FAIL_ON_DEGRADED, metrics.headline.clone()));
         self.exceeded(metrics).into_iter().next().or_else(degraded)
     }
 }

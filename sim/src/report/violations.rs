@@ -110,7 +110,7 @@ pub fn known_defect(invariant: &str, at: Instant, defects: Defects) -> Option<Ca
 /// The versions that fix a bug, as a sentence.
 pub fn fix(defect: Defect) -> String {
     match defect.facts().fixed_in {
-        "never" => format!("No release fixes {} yet.", defect.ticket()),
-        releases => format!("{} is fixed in {releases}.", defect.ticket()),
+        "never" => format!("No release fixes {} yet.", defect.word()),
+        releases => format!("Upgrade: {} is fixed in {releases}.", defect.word()),
     }
 }

@@ -6,6 +6,7 @@ use clap::{Args, ValueEnum};
 
 use super::super::changes::{Changes, seeds};
 use super::super::cluster::ClusterArgs;
+use super::super::gate::GateArgs;
 use crate::fuzz::spec::Strategy;
 
 /// `sim fuzz`.
@@ -51,6 +52,9 @@ pub struct FuzzArgs {
     /// Changes to the scenario.
     #[command(flatten)]
     pub changes: Changes,
+    /// Limits on the impact.
+    #[command(flatten)]
+    pub gate: GateArgs,
 }
 
 /// What a campaign writes, besides its report.

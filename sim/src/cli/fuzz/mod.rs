@@ -1,6 +1,7 @@
 //! `sim fuzz`: many schedules, and what they broke.
 
 pub(super) mod args;
+mod impact;
 mod page;
 mod progress;
 pub(super) mod repeat;
@@ -23,6 +24,7 @@ use super::{Exit, Failure, campaign as threads, input, output, plan};
 use crate::fuzz::campaign::{self, News};
 use crate::fuzz::case::Forks;
 use crate::fuzz::guided;
+use crate::fuzz::measured::Measured;
 use crate::fuzz::spec::{Spec, Strategy};
 
 const DEFAULT_SCENARIO: &str = "stretch-cluster";
@@ -40,7 +42,9 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
         return show(&spec, &swarm);
     }
     let time = args.time.as_deref().map(time).transpose()?;
-    let session = RefCell::new(Session::new(&args.outputs, &spec, &swarm.base, time)?);
+    let limits = args.gate.limits();
+    let runner = Measured { inner: Forks, enabled: limits.is_any() };
+    let session = RefCell::new(Session::new(&args.outputs, &spec, &swarm.base, time, limits)?);
     let stop = threads::interruptible()?;
     let done: Vec<u64> = session.borrow().done();
     let is_done = |seed: u64| done.binary_search(&seed).is_ok();
@@ -48,13 +52,13 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
     let ran = match spec.strategy {
         Strategy::Random => {
             let on_news = &mut |news| session.borrow_mut().on_news(news, &stop);
-            campaign::run(&spec, &swarm, &Forks, jobs, &is_done, &stop, on_news)
+            campaign::run(&spec, &swarm, &runner, jobs, &is_done, &stop, on_news)
         }
         Strategy::Guided => {
             let mut corpus = session.borrow_mut().corpus()?;
             guided::run(
                 (&spec, &swarm),
-                &Forks,
+                &runner,
                 jobs,
                 &mut corpus,
                 (&is_done, &stop),
@@ -66,8 +70,30 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
     // An interrupt may come after the last news.
     let ran = ran.and_then(|()| session.borrow_mut().on_news(News::Tick, &stop));
     // What was found before a disk was full is told as well.
-    let verdict = session.into_inner().finish(&args.outputs, &spec, &Repeat::new(&spec), "")?;
+    let verdict = session.into_inner().finish(
+        &args.outputs,
+        &spec,
+        &Repeat::new(&spec),
+        &unchecked(&swarm.base, spec.configuration),
+    )?;
     Ok(verdict.despite(ran.err()))
+}
+
+/// The note on expectations of the scenario that a campaign does not check; empty if there are none.
+fn unchecked(scenario: &Scenario, configuration: Configuration) -> String {
+    let count = |id| {
+        let expect = scenario.seen_from(id).expect;
+        let losses = expect.permitted_losses.is_some() && configuration == Configuration::Drawn;
+        expect.throughout.len() + expect.totals.len() + expect.checks.len() + usize::from(losses)
+    };
+    match scenario.cluster_ids().map(count).sum::<usize>() {
+        0 => String::new(),
+        count => format!(
+            "\nNot checked: {} of the scenario, written for its own faults. `sim survey` checks them; here use --max-outage, \
+             --max-lost or --min-availability.\n",
+            replay::story::many(count as u64, "expectation")
+        ),
+    }
 }
 
 /// What the flags mean.

@@ -3,8 +3,10 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use replay::story::many;
+use models::defect::Defects;
+use models::time::Instant;
 
+use super::impact::Impacts;
 use super::repeat::Repeat;
 use super::report::cases;
 use crate::fuzz::case::CaseResult;
@@ -14,55 +16,56 @@ use crate::fuzz::summary::Summary;
 use crate::page::Command;
 use crate::page::sheet::{self, Bars, Cases, FailureKind, Part, Sheet};
 use crate::report::command::command;
+use crate::report::violations::known_defect;
 
 /// The page. Replay files lie in `folder`, and commands work where the campaign was begun.
 pub(super) fn html(
     spec: &Spec,
     results: &BTreeMap<u64, CaseResult>,
     summary: &Summary,
+    impacts: &Impacts<'_>,
     repeat: &Repeat,
     folder: &Path,
+    defects: Defects,
 ) -> String {
     let cases = cases(spec);
     let one = cases.trim_end_matches('s');
-    let verdict = match summary.failures {
-        0 => format!("No law was broken in {}.", many(summary.cases, one)),
-        failures => format!(
-            "{failures} of {} broke a law or an expectation, in {}.",
-            many(summary.cases, one),
-            many(summary.groups.len() as u64, "way")
-        ),
-    };
-    let failures = summary.groups.iter().map(|group| failure(group, repeat, folder)).collect();
+    let failures = summary.groups.iter().map(|group| failure(group, repeat, folder, defects)).collect();
     let share = |(word, count): (&String, &u64)| (word.clone(), *count as f64 / summary.cases.max(1) as f64);
     sheet::html(&Sheet {
         title: format!("{}, seeds {}", spec.name, spec.seeds()),
-        verdict,
+        verdict: impacts.headline(),
         clean: summary.failures == 0,
-        parts: vec![
-            Part::Cases(Cases {
-                one,
-                ran: stretches(results.keys().copied()),
-                failed: failed(results, summary),
-                failures,
-            }),
-            Part::Bars(Bars {
-                title: format!("What {cases} reached"),
-                bars: summary.reached.iter().map(share).collect(),
-            }),
-        ],
+        parts: impacts
+            .part()
+            .into_iter()
+            .chain([
+                Part::Cases(Cases {
+                    one,
+                    ran: stretches(results.keys().copied()),
+                    failed: failed(results, summary),
+                    failures,
+                }),
+                Part::Bars(Bars {
+                    title: format!("What {cases} reached"),
+                    bars: summary.reached.iter().map(share).collect(),
+                }),
+            ])
+            .collect(),
         commands: Vec::new(),
     })
 }
 
-fn failure(group: &Group, repeat: &Repeat, folder: &Path) -> FailureKind {
+fn failure(group: &Group, repeat: &Repeat, folder: &Path, defects: Defects) -> FailureKind {
     let mut commands = vec![Command { what: "The smallest seed again", text: repeat.command(group.smallest) }];
     if let Some(file) = &group.replay {
         let file = folder.join(file).display().to_string();
         commands.push(Command { what: "A page of that run", text: command(["report", &file]) });
         commands.push(Command { what: "Make it small", text: command(["shrink", &file]) });
     }
-    FailureKind { law: group.law.clone(), what: group.what.clone(), seeds: group.seeds, commands }
+    let cause = known_defect(&group.law, Instant::ZERO, defects);
+    let what = cause.map_or_else(|| group.what.clone(), |cause| format!("{}. {}", group.what, cause.text));
+    FailureKind { law: group.law.clone(), what, seeds: group.seeds, commands }
 }
 
 /// First and last of the numbers that follow one another.

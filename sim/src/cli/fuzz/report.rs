@@ -4,15 +4,19 @@ use std::fmt::Write as _;
 use std::path::Path;
 use std::time::Duration;
 
+use models::defect::Defects;
 use models::time::{Instant, Span};
 use scenarios::swarm::Configuration;
 use serde_json::json;
 
+use super::impact::Impacts;
 use super::repeat::Repeat;
+use crate::fuzz::findings::Group;
 use crate::fuzz::memory;
 use crate::fuzz::spec::Spec;
 use crate::fuzz::summary::Summary;
 use crate::report::command::command;
+use crate::report::violations::known_defect;
 use replay::story::many;
 
 /// How fast it went: of the cases that were run now, not of those that an earlier campaign had finished.
@@ -44,6 +48,7 @@ pub(super) fn text(
     speed: &Speed,
     repeat: &Repeat,
     (folder, more): (Option<&Path>, &str),
+    defects: Defects,
 ) -> String {
     let mut out = String::new();
     let cases = cases(spec);
@@ -79,18 +84,19 @@ pub(super) fn text(
         let _ = writeln!(out, "  {word:<26} {:>3}.{} %", permille / 10, permille % 10);
     }
     out.push_str(more);
-    let _ = writeln!(out, "\n{} of {} {cases} failed", summary.failures, summary.cases);
+    let _ = writeln!(out, "\n{} of {} failed", summary.failures, many(summary.cases, one));
     for group in &summary.groups {
-        let at = Instant::from_ns(group.at_ns);
-        let _ = writeln!(
-            out,
-            "\n{} in {}, the smallest seed is {} ({}): {} at {at}",
-            group.law,
-            many(group.seeds, one),
-            group.smallest,
-            many(group.faults as u64, "fault"),
-            group.what
-        );
+        // A gate concerns the whole run, whatever its number of faults.
+        let faults = if group.law.starts_with("--") {
+            String::new()
+        } else {
+            format!(" ({})", many(group.faults as u64, "fault"))
+        };
+        let (runs, Group { law, smallest, what, .. }) = (many(group.seeds, one), group);
+        let _ = writeln!(out, "\n{law} in {runs}, the smallest seed is {smallest}{faults}: {what}");
+        if let Some(cause) = known_defect(&group.law, Instant::ZERO, defects) {
+            let _ = writeln!(out, "  cause   {}", cause.text);
+        }
         let _ = writeln!(out, "  repeat  {}", repeat.command(group.smallest));
         if let Some(file) = group.replay.as_deref() {
             let file = folder.map_or_else(|| file.to_owned(), |folder| folder.join(file).display().to_string());
@@ -108,7 +114,8 @@ pub(super) fn json(
     summary: &Summary,
     speed: &Speed,
     repeat: &Repeat,
-    (interrupted, warnings): (bool, &[String]),
+    impacts: &Impacts<'_>,
+    (interrupted, warnings, not_simulated): (bool, &[String], &[String]),
 ) -> String {
     let groups: Vec<_> = summary
         .groups
@@ -139,6 +146,9 @@ pub(super) fn json(
         "shard": format!("{}/{}", spec.shard.0, spec.shard.1),
         "interrupted": interrupted,
         "warnings": warnings,
+        "status": impacts.status(),
+        "impact": impacts.json(),
+        "not_simulated": not_simulated,
         "schedules": summary.cases,
         "failures": summary.failures,
         "panics": summary.panics,

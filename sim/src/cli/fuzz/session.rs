@@ -5,10 +5,12 @@ use std::io::Write;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use models::defect::Defects;
 use replay::record::Record;
 use scenarios::Scenario;
 
 use super::args::{Annotate, Outputs};
+use super::impact::Impacts;
 use super::page;
 use super::progress::Progress;
 use super::repeat::Repeat;
@@ -23,6 +25,8 @@ use crate::fuzz::spec::Spec;
 use crate::fuzz::store::{Store, StoreError, write_atomically};
 use crate::fuzz::summary::Summary;
 use crate::fuzz::{annotate, junit};
+use crate::report::answer;
+use crate::report::limits::Limits;
 
 /// The page within the output directory.
 const PAGE: &str = "index.html";
@@ -41,6 +45,10 @@ pub(in crate::cli) struct Session {
     stopped: bool,
     /// Of the cluster's settings.
     warnings: Vec<String>,
+    not_simulated: Vec<String>,
+    limits: Limits,
+    /// Known bugs that are enabled.
+    defects: Defects,
 }
 
 impl Session {
@@ -53,10 +61,11 @@ impl Session {
         spec: &Spec,
         base: &Scenario,
         time: Option<Duration>,
+        limits: Limits,
     ) -> Result<Self, Failure> {
         let warnings = advice::warnings(base);
         warnings.iter().for_each(|warning| output::say(format_args!("warning: {warning}")));
-        let (store, results) = match &outputs.out {
+        let (store, mut results) = match &outputs.out {
             Some(folder) => {
                 let (store, results) = Store::open(folder, spec)?;
                 if store.begun_by() != spec.build {
@@ -71,6 +80,11 @@ impl Session {
             }
             None => (None, BTreeMap::new()),
         };
+        if limits.is_any() {
+            // A gate cannot pass a run whose impact was never measured, so those are run again.
+            results.retain(|_, result| result.metrics.is_some() || result.failure.is_some());
+            results.values_mut().for_each(|result| result.enforce(&limits));
+        }
         let total = spec.to.map(|to| (spec.from..to).filter(|seed| spec.includes(*seed)).count() as u64);
         let failures = results.values().filter(|result| result.failure.is_some()).count() as u64;
         let stopwatch = Stopwatch::start();
@@ -86,6 +100,9 @@ impl Session {
             ran: (0, 0),
             stopped: false,
             warnings,
+            not_simulated: answer::not_simulated(base),
+            limits,
+            defects: base.defects(),
         })
     }
 
@@ -106,6 +123,8 @@ impl Session {
                     Ok(())
                 }
             };
+            // The stored result stays free of gates, so that the campaign can be continued with others.
+            result.enforce(&self.limits);
             self.ran = (self.ran.0 + 1, self.ran.1 + result.inputs);
             self.progress.finished(result.failure.is_some());
             self.results.insert(result.seed, result);
@@ -171,19 +190,31 @@ impl Session {
         let speed = Speed { cases: self.ran.0, inputs: self.ran.1, elapsed: self.stopwatch.elapsed() };
         let folder = self.store.as_ref().map(Store::folder);
         let mut out = output::report(Format::Text);
-        write!(out, "{}", report::text(spec, &summary, &speed, repeat, (folder, more)))?;
+        let impacts = Impacts::new(&self.results, report::cases(spec).trim_end_matches('s'), &self.not_simulated);
+        if summary.cases > 0 {
+            writeln!(out, "{}", impacts.text())?;
+        }
+        write!(out, "{}", report::text(spec, &summary, &speed, repeat, (folder, more), self.defects))?;
         if wants_annotations(outputs.annotate) {
             write!(out, "{}", annotate::github(&summary.groups, |seed| repeat.command(seed)))?;
         }
         if let Some(folder) = folder {
-            let (path, text) = (folder.join(PAGE), page::html(spec, &self.results, &summary, repeat, folder));
+            let (path, text) =
+                (folder.join(PAGE), page::html(spec, &self.results, &summary, &impacts, repeat, folder, self.defects));
             match write_atomically(&path, text.as_bytes()) {
                 Ok(()) => output::say(format_args!("{} shows it", path.display())),
                 Err(error) => missing.push(error.into()),
             }
         }
         if let Some(path) = &outputs.json {
-            let text = report::json(spec, &summary, &speed, repeat, (self.stopped, &self.warnings));
+            let text = report::json(
+                spec,
+                &summary,
+                &speed,
+                repeat,
+                &impacts,
+                (self.stopped, &self.warnings, &self.not_simulated),
+            );
             missing.extend(write_atomically(path, text.as_bytes()).err().map(Failure::from));
         }
         if let Some(path) = &outputs.junit {
