@@ -34,6 +34,8 @@ pub mod page;
 pub mod plan;
 pub mod report;
 pub mod run;
+#[cfg(feature = "cli")]
+mod same_cause;
 pub mod travel;
 
 pub use check::{Check, CheckError, Failure, check};

@@ -8,6 +8,7 @@ pub mod groups;
 pub mod mirrors;
 pub mod names;
 pub mod phases;
+pub mod record;
 pub mod repeats;
 pub mod roles;
 pub mod scope;

@@ -1,4 +1,4 @@
-//! `sim explain`.
+//! `sim explain`: the cause of a failed or degraded run, the path of one affected record, and the faults that it needs.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -6,100 +6,225 @@ use std::io::Write;
 use std::ops::ControlFlow;
 
 use clap::Args;
-use models::observation::Observed;
+use models::defect::Defect;
+use models::laws::Law;
+use models::observation::{Observation, Observed};
 use models::time::Instant;
+use replay::impact::{Cause, CauseId, Symptom};
 use replay::record::BrokenLaw;
-use replay::story::apart::Story;
+use replay::story::event::{Event, ProcessChange};
+use replay::story::names::Names;
+use replay::story::record::{Affected, Tracer};
 use replay::story::timeline::Line;
 use scenarios::schedule::Schedule;
+use scenarios::{Scenario, Seeds};
 
 use super::args::Format;
 use super::campaign::Work;
+use super::changes::Changes;
+use super::cluster::ClusterArgs;
+use super::cut::CutArgs;
 use super::plan::{self, Plan};
-use super::{Exit, Failure, output, tell};
+use super::repeat::Again;
+use super::set::SetArgs;
+use super::{Exit, Failure, defects, output, tell};
+use crate::report::answer::{Answer, Status};
 use crate::report::command::command;
+use crate::report::outcome::{Report, Reporter};
 use crate::report::text::{self, moment};
+use crate::report::{verdict, violations};
 use crate::run::Run;
 use crate::travel::cause::{self, Breach, Link};
 
-/// More faults than this are not taken away one by one: `sim shrink` is for that.
+/// More faults than this are not removed one by one: `sim shrink` is for that.
 const MOST_FAULTS: usize = 64;
 
 /// `sim explain`.
 #[derive(Debug, Args)]
 pub struct ExplainArgs {
-    /// The replay file of a failing run; or a scenario, by name or file.
-    pub run: String,
-    /// The seed, where it is a scenario.
+    /// A replay file, or a scenario by name or file.
+    #[arg(required_unless_present_any = ["cluster", "server_properties", "mm2_properties"])]
+    pub run: Option<String>,
+    /// The seed, for a scenario.
     #[arg(long)]
     pub seed: Option<u64>,
+    /// Another seed for the warm-up.
+    #[arg(long, value_name = "SEED")]
+    pub start_up_seed: Option<u64>,
     /// Runs at a time; 0 is one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
-    /// Settings to override.
+    /// Exit with status 0 even if the run failed.
+    #[arg(long)]
+    pub exit_zero: bool,
+    /// Or an operator's own files.
     #[command(flatten)]
-    pub set: super::set::SetArgs,
+    pub cluster: ClusterArgs,
+    /// A network partition in place of the scenario's faults.
+    #[command(flatten)]
+    pub cut: CutArgs,
+    /// Changes to the scenario.
+    #[command(flatten)]
+    pub changes: Changes,
 }
 
-/// Tells what a breach takes, and how it came about.
+/// Explains a run.
 ///
 /// # Errors
-/// There is no such run, it broke nothing, or the output cannot be written.
+/// There is no such run, it passed, or the output cannot be written.
 pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
-    let plan = plan::named(&args.run, args.seed, &args.set)?;
-    let (broken, lines) = told(&plan);
-    let Some(broken) = broken else {
-        let what = "every law and expectation holds: there is nothing to explain";
-        return Err(Failure::Input(format!("{} (seed {}): {what}", plan.scenario.name, plan.seeds)));
-    };
-    let start = Instant::ZERO + plan.scenario.phases.warm_up;
-    let mut out = output::report(Format::Text);
-    writeln!(out, "{} (seed {})", plan.scenario.name, plan.seeds)?;
-    writeln!(out, "BROKEN {} at {} s: {}", broken.law, moment(broken.at, start), broken.what)?;
-    if let Some(law) = models::laws::Law::named(&broken.law) {
-        writeln!(out, "  the law    {}", law.says())?;
+    let (plan, page) = choose(args)?;
+    let mut reporter = Reporter::new(&plan.scenario);
+    let (finished, _) = tell::finish(plan.begin(), &mut reporter);
+    let Report { mut answer, timeline } = reporter.finish(&finished);
+    if answer.status == Status::Pass {
+        let (name, headline) = (&plan.scenario.name, answer.headline());
+        return Err(Failure::Input(format!(
+            "{name} (seed {}) passes ({headline}): there is nothing to explain",
+            plan.seeds
+        )));
     }
-    let (needed, interrupted) = needed(&plan, &broken.law, args.jobs)?;
+    let violation = finished.outcome.violation.as_ref();
+    let invariant = violation.and_then(|violation| Some((Law::named(&violation.law)?, violation)));
+    if let Some((_, violation)) = invariant {
+        confirm_defects(&plan, violation, &mut answer);
+    }
+    let mut out = output::report(Format::Text);
+    write!(out, "{}", verdict::causes(&answer, false))?;
+    let mut head = String::new();
+    verdict::rows(&mut head, "Verdict", [verdict::headline(&answer)]);
+    verdict::rows(&mut head, "Invariant", invariant.map(|(law, _)| law.says().to_owned()));
+    verdict::rows(&mut head, "Run", [format!("{} (seed {})", plan.scenario.name, plan.seeds)]);
+    write!(out, "{head}")?;
+    // A stall that merely accompanies a violation would lead away from it.
+    let affected = Affected::worst(&answer.impact, &plan.scenario.deployment());
+    if let Some(record) = affected.filter(|record| invariant.is_none() || record.fate() != "stalled") {
+        write!(out, "{}", follow(&plan, record, &timeline))?;
+    }
+    let (needed, interrupted) = needed(&plan, &|schedule| persists(&plan, schedule, violation, &answer), args.jobs)?;
     write!(out, "{}", faults(&plan, &needed))?;
-    let chain = chain(&plan, &broken);
-    write!(out, "{}", story(&plan, &needed, &chain, &lines, &broken))?;
-    writeln!(out, "\nWhat next")?;
-    let seed = plan.seeds.faults.to_string();
-    let words = if plan::is_replay(&args.run) { vec![&*args.run] } else { vec![&*args.run, "--seed", &seed] };
-    let set = args.set.words();
-    let words: Vec<&str> = words.into_iter().chain(set.iter().map(String::as_str)).collect();
-    writeln!(out, "  look at it       {}", command([&["report"], &words[..]].concat()))?;
-    Ok(interrupted.unwrap_or(Exit::Broken))
+    if let Some(violation) = violation.filter(|_| invariant.is_some() || affected.is_none()) {
+        let chain = if invariant.is_some() { chain(&plan, violation) } else { Vec::new() };
+        write!(out, "{}", events(&plan, &needed, &chain, &timeline, violation))?;
+    }
+    write!(out, "\nWhat next\n{}", text::next_step("look at it", &page))?;
+    Ok(interrupted.unwrap_or(if violation.is_some() && !args.exit_zero { Exit::Broken } else { Exit::Clean }))
 }
 
-/// What led to the breach since the first fault.
-fn chain(plan: &Plan, broken: &BrokenLaw) -> Vec<Link> {
+/// The run, and the command that draws it.
+fn choose(args: &ExplainArgs) -> Result<(Plan, String), Failure> {
+    if let Some(file) = args.run.as_deref().filter(|named| plan::is_replay(named)) {
+        if args.cluster.is_given() || args.changes.is_any() || args.cut.cut.is_some() || args.start_up_seed.is_some() {
+            return Err(Failure::Input(format!(
+                "{file}: a replay file is one recorded run; --set and other changes need a scenario"
+            )));
+        }
+        return Ok((plan::named(file, args.seed, &SetArgs::default())?, command(["report", file])));
+    }
+    let chosen = args.cluster.choose_with_wan(args.run.as_deref(), "stretch-cluster", args.cut.cut.is_some())?;
+    chosen.remarks.iter().for_each(output::say);
+    let mut scenario = args.cut.apply(chosen.scenario)?;
+    plan::change(&mut scenario, &args.changes)?;
+    plan::check_memory(&scenario, 1, 1)?;
+    let faults = args.seed.unwrap_or_else(|| defects::first_seed(&scenario));
+    let seeds = Seeds { start_up: args.start_up_seed.unwrap_or(faults), faults };
+    Ok((Plan::new(scenario, seeds), Again::run(&chosen.words).page().with(&seeds.flags())))
+}
+
+/// Repeats the run with each suspected bug fixed, and names those whose fix removes the violation.
+fn confirm_defects(plan: &Plan, violation: &BrokenLaw, answer: &mut Answer) {
+    let is_culprit =
+        |defect: &Defect| !violates(&plan.scenario.repaired_of(*defect), plan.seeds, &plan.schedule, &violation.law);
+    let culprits: Vec<Defect> =
+        violations::suspects(&violation.law, plan.scenario.defects()).into_iter().filter(is_culprit).collect();
+    let cause = |defect: &Defect| {
+        let text = format!(
+            "Known bug {} ({}) violates {}: with the bug fixed, the same run does not.",
+            defect.word(),
+            defect.ticket(),
+            violation.law
+        );
+        Cause::new(CauseId::KnownDefect, Symptom::Violation, violation.at, text).with_fix(violations::fix(*defect))
+    };
+    if !culprits.is_empty() {
+        answer.causes.retain(|cause| cause.explains != Symptom::Violation);
+        answer.causes.splice(0..0, culprits.iter().map(cause));
+    }
+}
+
+/// The path of a record, with the faults and crashes of that time.
+fn follow(plan: &Plan, record: Affected, timeline: &[Line]) -> String {
+    let (deployment, start) = (plan.scenario.deployment(), Instant::ZERO + plan.scenario.phases.warm_up);
+    let mut tracer = Tracer::new(record, &deployment);
+    tell::finish(plan.begin(), &mut |seen: &Observed| tracer.observe(seen));
+    let trace = tracer.finish();
+    let (Some((first, ..)), Some((last, ..))) = (trace.steps.first(), trace.steps.last()) else { return String::new() };
+    let is_context = |line: &&Line| match &line.event {
+        Event::Observed { observation: Observation::FaultBegin { fault, .. }, .. } => {
+            line.at <= *last
+                && plan.schedule.faults.iter().any(|timed| timed.id == *fault && start + timed.end() >= *first)
+        }
+        Event::FaultsEnded { .. }
+        | Event::Fencing { .. }
+        | Event::Cause { .. }
+        | Event::Processes { change: ProcessChange::SessionExpired, .. } => (*first..=*last).contains(&line.at),
+        _ => false,
+    };
+    let context = timeline.iter().filter(is_context).filter(|line| record.fate() == "stalled" || line.topic != "cause");
+    let context = context.map(|line| (line.at, format!("({})", line.text)));
+    let steps = trace.steps.iter().map(|(at, process, text)| (*at, format!("{} {text}", deployment.name(*process))));
+    let mut lines: Vec<(Instant, String)> = context.chain(steps).collect();
+    lines.sort_by_key(|(at, _)| *at);
+    let mut out =
+        format!("\nOne {} record of {} (in seconds from the end of the warm-up)\n", record.fate(), record.partition);
+    for (at, text) in lines {
+        let _ = writeln!(out, "  {:>10}  {text}", moment(at, start));
+    }
+    if !trace.never_replicated.is_empty() {
+        let _ =
+            writeln!(out, "  {:>10}  It never reached {}.", "", Names::of(&deployment).list(&trace.never_replicated));
+    }
+    out
+}
+
+/// The chain of inputs that led to a violation, since the first fault.
+fn chain(plan: &Plan, violation: &BrokenLaw) -> Vec<Link> {
     let mut run = plan.begin();
     let first = plan.schedule.faults.iter().map(|timed| run.start() + timed.at).min();
-    let nobody = &mut |_: &Observed| {};
-    run.advance_to(first.map_or(run.start(), |first| first.min(broken.at)), nobody, &mut |_| ControlFlow::Continue(()));
-    let breach = if models::laws::Law::named(&broken.law).is_some() { Breach::Law } else { Breach::Loss };
-    cause::of_breach(run, breach)
+    let until = first.map_or(run.start(), |first| first.min(violation.at));
+    run.advance_to(until, &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
+    cause::of_breach(run, Breach::Law)
 }
 
-/// What the run broke first, and its story.
-fn told(plan: &Plan) -> (Option<BrokenLaw>, Vec<Line>) {
-    let run = plan.begin();
-    let mut story = Story::new(run.deployment());
-    let (finished, _) = tell::finish(run, &mut |seen: &Observed| story.observe(seen));
-    (finished.outcome.violation, story.finish(finished.outcome.ended, &finished.mirrors))
-}
-
-/// What the faults of a schedule have to do with a breach.
+/// The faults that the outcome depends on.
 struct Needed {
-    /// Those without which the law holds, by their place in the schedule.
+    /// Positions in the schedule of those without which it does not occur.
     each: BTreeSet<usize>,
-    /// Whether these are enough. If not, it takes some of the others too, whichever.
+    /// Whether these suffice. If not, any of the others is needed as well.
     is_enough: bool,
 }
 
-/// Which faults it takes; nothing where nobody asked.
-fn needed(plan: &Plan, law: &str, jobs: usize) -> Result<(Option<Needed>, Option<Exit>), Failure> {
+/// Whether the violation, or else the worst effect, also occurs with another schedule.
+fn persists(plan: &Plan, schedule: &Schedule, violation: Option<&BrokenLaw>, answer: &Answer) -> bool {
+    if let Some(violation) = violation {
+        return violates(&plan.scenario, plan.seeds, schedule, &violation.law);
+    }
+    let (_, other) = Answer::of_run(Run::new(plan.scenario.clone(), plan.seeds, schedule));
+    other.effects.iter().any(|effect| effect.id == answer.effects[0].id && effect.status == Status::Degraded)
+}
+
+fn violates(scenario: &Scenario, seeds: Seeds, schedule: &Schedule, invariant: &str) -> bool {
+    let run = Run::new(scenario.clone(), seeds, schedule);
+    let finished = run.finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
+    finished.outcome.violation.is_some_and(|violation| violation.law == invariant)
+}
+
+/// Removes each fault in turn. The result is `None` if there are too many, or after an interrupt.
+fn needed(
+    plan: &Plan,
+    persists: &(dyn Fn(&Schedule) -> bool + Sync),
+    jobs: usize,
+) -> Result<(Option<Needed>, Option<Exit>), Failure> {
     let faults = &plan.schedule.faults;
     if faults.len() > MOST_FAULTS {
         return Ok((None, None));
@@ -108,29 +233,24 @@ fn needed(plan: &Plan, law: &str, jobs: usize) -> Result<(Option<Needed>, Option
     let tried = work.map(0..faults.len() as u64, |without| {
         let mut schedule = plan.schedule.clone();
         schedule.faults.remove(without as usize);
-        breaks(plan, &schedule, law)
+        persists(&schedule)
     });
     let interrupted = work.end();
     if interrupted.is_some() {
         return Ok((None, interrupted));
     }
-    let each: BTreeSet<_> = tried.into_iter().filter(|(_, breaks)| !breaks).map(|(fault, _)| fault as usize).collect();
+    let each: BTreeSet<_> =
+        tried.into_iter().filter(|(_, persists)| !persists).map(|(fault, _)| fault as usize).collect();
     let mut alone = plan.schedule.clone();
     let mut places = 0..;
     alone.faults.retain(|_| places.next().is_some_and(|place| each.contains(&place)));
-    // With all faults it breaks, and with one less than all it was tried.
-    let is_enough = faults.len() <= each.len() + 1 || breaks(plan, &alone, law);
+    // The whole schedule and each one with a fault less have been run already.
+    let is_enough = faults.len() <= each.len() + 1 || persists(&alone);
     Ok((Some(Needed { each, is_enough }), None))
 }
 
-fn breaks(plan: &Plan, schedule: &Schedule, law: &str) -> bool {
-    let run = Run::new(plan.scenario.clone(), plan.seeds, schedule);
-    let finished = run.finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
-    finished.outcome.violation.is_some_and(|broken| broken.law == law)
-}
-
 fn faults(plan: &Plan, needed: &Option<Needed>) -> String {
-    let mut out = String::from("\nWhat it takes\n");
+    let mut out = String::from("\nNecessary faults\n");
     let Some(needed) = needed else {
         let _ = writeln!(out, "  {} faults; `sim shrink` finds the fewest", plan.schedule.faults.len());
         return out;
@@ -146,46 +266,50 @@ fn faults(plan: &Plan, needed: &Option<Needed>) -> String {
     out
 }
 
-/// The chain from the first fault that counts, with what the story says of the same moments.
-fn story(plan: &Plan, needed: &Option<Needed>, chain: &[Link], lines: &[Line], broken: &BrokenLaw) -> String {
+/// The chain from the first necessary fault on, with the timeline of the same moments.
+fn events(plan: &Plan, needed: &Option<Needed>, chain: &[Link], lines: &[Line], violation: &BrokenLaw) -> String {
     let start = Instant::ZERO + plan.scenario.phases.warm_up;
     let counts = |place: &usize| needed.as_ref().is_none_or(|needed| !needed.is_enough || needed.each.contains(place));
     let faults = || plan.schedule.faults.iter().enumerate().filter(|(place, _)| counts(place)).map(|(_, timed)| timed);
     let since = faults().map(|timed| start + timed.at).min().unwrap_or(start);
     let chain: Vec<&Link> = chain.iter().filter(|link| link.at >= since).collect();
-    let mut out = String::from("\nHow it came about (in seconds from the end of start-up)\n");
     let deployment = plan.scenario.deployment();
-    let mut told: Vec<(Instant, u8, String)> = Vec::new();
+    let mut rows: Vec<(Instant, u8, String)> = Vec::new();
     for link in &chain {
         let from = link.from.map_or_else(String::new, |from| format!("{}: ", deployment.name(from)));
-        told.push((link.at, 1, format!("{:<10} <- {from}{}", deployment.name(link.process), link.what)));
+        rows.push((link.at, 1, format!("{:<10} <- {from}{}", deployment.name(link.process), link.what)));
     }
-    let names: Vec<String> = faults().map(|timed| timed.id.to_string()).collect();
-    for line in lines.iter().filter(|line| line.at >= since && line.at <= broken.at) {
-        // `f0 begins: ...`, `f0, f3 end`.
-        let mut said = line.text.split([' ', ',']).take_while(|word| !word.starts_with("begin"));
-        let is_fault = line.topic == "fault" && said.any(|word| names.iter().any(|name| name == word));
-        let is_loss = line.topic == "LOSS";
-        let is_on_the_way = chain.iter().any(|link| line.at == link.at) && line.topic != "monitor";
-        // Where no chain leads to the breach, the whole story is the answer.
-        if is_fault || is_loss || is_on_the_way || chain.is_empty() && line.topic != "monitor" {
-            told.push((line.at, if is_fault { 0 } else { 2 }, format!("{:<10} {}", line.topic, line.text)));
+    for line in lines.iter().filter(|line| line.at >= since && line.at <= violation.at) {
+        let is_fault = match &line.event {
+            Event::Observed { observation: Observation::FaultBegin { fault, .. }, .. } => {
+                faults().any(|it| it.id == *fault)
+            }
+            Event::FaultsEnded { faults: ended } => faults().any(|it| ended.contains(&it.id)),
+            _ => false,
+        };
+        let is_loss = matches!(line.event, Event::RecordsMissing { .. });
+        // Where no chain leads to the violation, the whole timeline is the answer.
+        let is_on_the_way =
+            (chain.is_empty() || chain.iter().any(|link| line.at == link.at)) && line.topic != "monitor";
+        if is_fault || is_loss || is_on_the_way {
+            rows.push((line.at, if is_fault { 0 } else { 2 }, format!("{:<10} {}", line.topic, line.text)));
         }
     }
-    told.sort_by_key(|(at, rank, _)| (*at, *rank));
-    for (at, _, text) in told {
+    rows.sort_by_key(|(at, rank, _)| (*at, *rank));
+    let mut out = String::from("\nEvents that led to the violation (in seconds from the end of the warm-up)\n");
+    for (at, _, text) in rows {
         let _ = writeln!(out, "  {:>10}  {text}", moment(at, start));
     }
-    let _ = writeln!(out, "  {:>10}  {:<10} {}", moment(broken.at, start), "BROKEN", broken.law);
+    let _ = writeln!(out, "  {:>10}  {:<10} {}", moment(violation.at, start), "VIOLATED", violation.law);
     out
 }
 
 #[test]
 fn of_faults_that_can_stand_in_for_one_another_none_is_called_needless() {
-    let scenario = scenarios::Scenario::library("kill-everything").unwrap();
-    let plan = Plan::new(scenario, scenarios::Seeds::from(0));
-    let told = |is_enough| faults(&plan, &Some(Needed { each: BTreeSet::from([0]), is_enough }));
+    let scenario = Scenario::library("kill-everything").unwrap();
+    let plan = Plan::new(scenario, Seeds::from(0));
+    let text = |is_enough| faults(&plan, &Some(Needed { each: BTreeSet::from([0]), is_enough }));
     let parts =
         |text: &str| ["needed       f0 ", "not needed   f1 ", "one of these f1 "].map(|part| text.contains(part));
-    assert_eq!([parts(&told(true)), parts(&told(false))], [[true, true, false], [true, false, true]]);
+    assert_eq!([parts(&text(true)), parts(&text(false))], [[true, true, false], [true, false, true]]);
 }

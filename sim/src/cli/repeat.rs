@@ -56,6 +56,13 @@ impl Again {
         self.as_command("report")
     }
 
+    /// `sim explain` of the same run.
+    pub(super) fn explain(&self) -> Self {
+        let Self(mut words) = self.as_command("explain");
+        words.retain(|word| word != "--keep-going");
+        Self(words)
+    }
+
     /// The same run given to another command, without the gates, which only `sim run` takes.
     fn as_command(&self, name: &str) -> Self {
         let gates = GateArgs::augment_args(Command::new(""));

@@ -11,9 +11,12 @@ use std::time::Duration;
 use clap::Args;
 use clap::builder::ArgPredicate;
 use indicatif::{ProgressBar, ProgressStyle};
+use models::time::Instant;
 use replay::file::{FileError, write_whole};
+use replay::impact::Cause;
 use replay::record::{BrokenLaw, Record};
 use replay::shrink::{Budget, Case, Shrunk, Size, Target, Watcher};
+use replay::story::{about, many};
 use replay::subject::Subject;
 use scenarios::schedule::Schedule;
 use scenarios::units::show_span;
@@ -28,7 +31,10 @@ use super::{Exit, Failure, campaign, input, output};
 use crate::fuzz::case::Guarded;
 use crate::guard::PANIC;
 use crate::report::command::{command, quoted};
+use crate::report::text::{self, moment};
+use crate::report::violations::{known_defect, violated};
 use crate::run::Simulator;
+use crate::same_cause::SameCause;
 
 /// `sim shrink`.
 #[derive(Debug, Args)]
@@ -48,6 +54,9 @@ pub struct ShrinkArgs {
     /// What is wrong has to stay the same too, numbers aside, not only the law.
     #[arg(long)]
     pub same_signature: bool,
+    /// Accept any cause for a failed expectation on loss or outage, and lower the replication factor, min ISR and `acks` too.
+    #[arg(long)]
+    pub any_cause: bool,
     /// Where to write the replay file; the scenario file goes beside it as `*.yaml`. Default: `*.min.flt` beside the file given.
     #[arg(long, short, visible_alias = "output", value_name = "FILE")]
     pub out: Option<PathBuf>,
@@ -107,8 +116,13 @@ pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
     let stop = campaign::interruptible()?;
     let over = || stop.load(Ordering::Relaxed) || budget.is_some_and(|budget| began.elapsed() >= budget);
     let limits = Budget { runs: args.runs, over: &over, jobs: campaign::threads(args.jobs) };
-    let progress = Progress::new(&given.what, broken);
-    let shrunk = replay::shrink::shrink(&given.case, &target, &SUBJECT, &limits, &progress);
+    let case = &given.case;
+    let subject = Guarded(match args.any_cause {
+        true => SameCause::default(),
+        false => SameCause::of(&case.scenario, case.seeds, &schedule(case), broken),
+    });
+    let progress = Progress::new(&given.what, &when(broken, &case.scenario));
+    let shrunk = replay::shrink::shrink(&given.case, &target, &subject, &limits, &progress);
     progress.bar.finish_and_clear();
     let is_interrupted = stop.load(Ordering::Relaxed);
     let Ok(shrunk) = shrunk else {
@@ -118,7 +132,13 @@ pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
         return Err(Failure::Input("the budget ended with the first run; give a longer one with --budget".to_owned()));
     };
     let files = write_files(&given, &shrunk, &out)?;
-    let told = Told { given: &given, shrunk: &shrunk, files: &files, took: began.elapsed() };
+    let cause = subject
+        .0
+        .cause()
+        .map(|_| SameCause::of(&shrunk.case.scenario, case.seeds, &schedule(&shrunk.case), &shrunk.broken));
+    let cause = cause.and_then(|subject| subject.cause().cloned());
+    let cause = cause.or_else(|| known_defect(&shrunk.broken.law, shrunk.broken.at, shrunk.case.scenario.defects()));
+    let told = Told { given: &given, shrunk: &shrunk, cause, files: &files, took: began.elapsed() };
     let mut stdout = output::stdout();
     match args.format {
         Format::Text => write!(stdout, "{}", told.text())?,
@@ -197,11 +217,11 @@ impl Given {
 
     fn complaint(&self, instead: Option<&BrokenLaw>) -> String {
         let found = match instead {
-            Some(broken) => format!("it breaks {} at {}", broken.law, broken.at),
-            None => "every law and expectation held".to_owned(),
+            Some(broken) => format!("it violates {}", when(broken, &self.case.scenario)),
+            None => "no invariant or expectation failed".to_owned(),
         };
         let mut text = match &self.law {
-            Some(law) => format!("{}: the record says that it broke {law}, but with this build {found}", self.what),
+            Some(law) => format!("{}: the record says that it violated {law}, but with this build {found}", self.what),
             None => format!("{}: nothing to shrink: {found}", self.what),
         };
         let here = crate::build_identity();
@@ -210,6 +230,15 @@ impl Given {
         }
         text
     }
+}
+
+/// `R-ACK-RULE at +7.006 s`, on the clock of all other reports: from the end of the warm-up.
+fn when(violation: &BrokenLaw, scenario: &Scenario) -> String {
+    format!("{} at {}", violation.law, since_warm_up(violation, scenario))
+}
+
+fn since_warm_up(violation: &BrokenLaw, scenario: &Scenario) -> String {
+    format!("{} s", moment(violation.at, Instant::ZERO + scenario.phases.warm_up))
 }
 
 fn schedule(case: &Case) -> Schedule {
@@ -224,7 +253,7 @@ struct Progress {
 }
 
 impl Progress {
-    fn new(what: &str, broken: &BrokenLaw) -> Self {
+    fn new(what: &str, violation: &str) -> Self {
         let is_terminal = io::stderr().is_terminal();
         let bar = if is_terminal { ProgressBar::new_spinner() } else { ProgressBar::hidden() };
         if let Ok(style) = ProgressStyle::with_template("{spinner} {elapsed} {pos} runs ({per_sec}) {msg}") {
@@ -232,7 +261,7 @@ impl Progress {
         }
         bar.enable_steady_tick(Duration::from_millis(100));
         let progress = Self { bar, is_terminal, pass: Mutex::default() };
-        progress.line(&format!("shrinking  {what}: {} at {}", broken.law, broken.at));
+        progress.line(&format!("shrinking  {what}: {violation}"));
         progress
     }
 
@@ -252,13 +281,13 @@ impl Watcher for Progress {
 
     fn found(&self, pass: &str, size: &Size, runs: u64) {
         let line = format!(
-            "{runs:>5} runs  {pass:<24} {} faults, {} hosts, {} clients, {} partitions, {} records/s, {}",
-            size.faults,
-            size.hosts,
-            size.clients,
-            size.partitions,
-            size.records_per_second,
-            show_span(size.phase)
+            "{runs:>5} runs  {pass:<24} {}, {}, {}, {}, {}/s, {}",
+            many(size.faults as u64, "fault"),
+            many(size.hosts as u64, "host"),
+            many(size.clients as u64, "client"),
+            many(size.partitions as u64, "partition"),
+            many(size.records_per_second as u64, "record"),
+            about(size.phase)
         );
         self.bar.set_message(line.clone());
         let mut last = self.pass.lock().unwrap_or_else(PoisonError::into_inner);
@@ -282,8 +311,7 @@ fn write_files(given: &Given, shrunk: &Shrunk, out: &Path) -> Result<Files, Fail
     if !name.ends_with("-min") {
         scenario.name = format!("{}-min", name.get(..name.len().min(96)).unwrap_or(name));
     }
-    scenario.description =
-        format!("Shrunk from {}. It breaks {} at {}.", given.what, shrunk.broken.law, shrunk.broken.at);
+    scenario.description = format!("Shrunk from {}. It violates {}.", given.what, when(&shrunk.broken, &scenario));
     let seeds = shrunk.case.seeds;
     let schedule = Schedule::draw(&scenario, seeds.faults);
     let mut checkpoints = Vec::new();
@@ -312,7 +340,7 @@ fn path(file: &Path) -> String {
 /// The comment on top of the scenario file.
 fn head(given: &Given, shrunk: &Shrunk, files: &Files) -> String {
     let mut out = format!("# Shrunk by `sim shrink` from {}.\n", given.what);
-    let _ = writeln!(out, "# Breaks {} at {}:", shrunk.broken.law, shrunk.broken.at);
+    let _ = writeln!(out, "# Violates {}:", when(&shrunk.broken, &shrunk.case.scenario));
     for line in shrunk.broken.what.lines() {
         let _ = writeln!(out, "#   {line}");
     }
@@ -328,19 +356,19 @@ fn qualities(shrunk: &Shrunk) -> Vec<String> {
     let mut lines = Vec::new();
     lines.push(match shrunk.minimal {
         Some(minimal) => format!(
-            "1-minimal: without any one of {} faults, {} hosts, {} clients the law holds{}",
-            minimal.faults,
-            minimal.hosts,
-            minimal.clients,
-            if minimal.robustly { ", or breaks no longer with an idle client more" } else { "" },
+            "1-minimal: without any one of {}, {} and {}, this failure is gone{}",
+            many(minimal.faults as u64, "fault"),
+            many(minimal.hosts as u64, "host"),
+            many(minimal.clients as u64, "client"),
+            if minimal.robustly { ", or does not survive an extra idle client" } else { "" },
         ),
         None => "not verified to be 1-minimal: it was cut off before that".to_owned(),
     });
     if let Some(robustness) = shrunk.robustness {
         let (hits, seeds) = robustness.seeds;
         let word = if robustness.stands { "robust" } else { "fragile" };
-        let stands = if robustness.stands { "still breaks" } else { "no longer breaks" };
-        lines.push(format!("{word}: {stands} with an idle client more; breaks with {hits} of {seeds} other seeds"));
+        let stands = if robustness.stands { "still fails" } else { "passes" };
+        lines.push(format!("{word}: {stands} with an extra idle client; fails with {hits} of {seeds} other seeds"));
     }
     if shrunk.cut {
         lines.push("cut off before the end: a larger budget may give a smaller case".to_owned());
@@ -352,6 +380,7 @@ fn qualities(shrunk: &Shrunk) -> Vec<String> {
 struct Told<'a> {
     given: &'a Given,
     shrunk: &'a Shrunk,
+    cause: Option<Cause>,
     files: &'a Files,
     took: Duration,
 }
@@ -387,22 +416,27 @@ impl Told<'_> {
     fn text(&self) -> String {
         let Self { shrunk, files, .. } = self;
         let mut out = format!("{:<30}{:>14}{:>14}\n", "", "before", "after");
-        for (name, [before, after]) in self.figures() {
+        let (before, after) = (&self.given.case.scenario, &shrunk.case.scenario);
+        let mut figures = self.figures();
+        // The JSON form of this row counts the warm-up, as its `at_ns` does.
+        figures.pop();
+        figures.push(("violation at", [since_warm_up(&shrunk.original, before), since_warm_up(&shrunk.broken, after)]));
+        for (name, [before, after]) in figures {
             let _ = writeln!(out, "{name:<30}{before:>14}{after:>14}");
         }
         out.push_str("\nfaults\n");
-        for fault in &shrunk.case.scenario.faults {
-            let (at, duration) = (show_span(fault.at), scenarios::units::show_duration(fault.duration));
-            let _ = writeln!(out, "  at {at:>8} for {duration:>8}  {}", fault.fault.text(&shrunk.case.scenario));
+        for fault in &schedule(&shrunk.case).faults {
+            let _ = writeln!(out, "  {}", text::fault(fault, after));
         }
-        let broken = &shrunk.broken;
-        let _ = writeln!(out, "\nBROKEN     {} at {}: {}", broken.law, broken.at, broken.what);
+        let BrokenLaw { law, at, what } = &shrunk.broken;
+        let _ = writeln!(out, "\nFAIL  {}", violated(law, *at, Instant::ZERO + after.phases.warm_up, what));
+        crate::report::verdict::rows(&mut out, "Cause", self.cause.iter().map(|cause| cause.text.clone()));
         for line in qualities(shrunk) {
             let _ = writeln!(out, "{line}");
         }
         let _ = writeln!(
             out,
-            "{} runs ({} more made ahead in vain) in {:.1} s",
+            "{} runs ({} speculative runs discarded) in {:.1} s",
             shrunk.runs,
             shrunk.wasted,
             self.took.as_secs_f64()
@@ -422,6 +456,7 @@ impl Told<'_> {
             "law": shrunk.broken.law,
             "at_ns": shrunk.broken.at,
             "what": shrunk.broken.what,
+            "cause": self.cause,
             "figures": figures,
             "runs": shrunk.runs,
             "wasted": shrunk.wasted,

@@ -70,6 +70,10 @@ pub(super) fn people(
         let file = kept.as_ref().ok().and_then(Option::as_deref);
         let seeds = plan.seeds.flags();
         write!(out, "{}", text::next(&finished, &again.with(&seeds), &again.page().with(&seeds), file))?;
+        if finished.judgement.is_clean() && report.answer.effects.iter().any(|effect| effect.status == Status::Degraded)
+        {
+            write!(out, "{}", text::next_step("trace the cause", &again.explain().with(&seeds)))?;
+        }
         if let (Some(file), true) = (file, finished.judgement.is_clean()) {
             writeln!(out, "recorded in {file}")?;
         }
