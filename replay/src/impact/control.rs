@@ -98,7 +98,7 @@ impl Control {
                 let has_failed = old == Some(GroupState::CompletingRebalance) && *new == GroupState::PreparingRebalance;
                 if has_failed && seen.at >= state.start {
                     self.failed_rebalances += 1;
-                    let in_sync = state.partitions.get(partition).map_or(0, |partition| {
+                    let in_sync = state.partitions.get(partition).map_or(state.min_isr, |partition| {
                         partition.isr.iter().filter(|member| state.reaches(process, **member)).count()
                     });
                     self.name_once(state, || failed_rebalance(group, in_sync, state));
@@ -201,8 +201,9 @@ fn failed_rebalance(group: &Group, in_sync: usize, state: &State) -> Cause {
         return cause(CauseId::Rebalance, text);
     }
     let text = format!(
-        "The coordinator could not store the assignment of group {group}: its __consumer_offsets partition had an ISR of {in_sync}, \
+        "The coordinator could not store the assignment of group {group}: its __consumer_offsets partition had {} within reach, \
          below min.insync.replicas={}.",
+        crate::story::many(in_sync as u64, "in-sync replica"),
         state.min_isr
     );
     cause(CauseId::AssignmentNotStored, text)

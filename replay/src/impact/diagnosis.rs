@@ -272,13 +272,16 @@ impl<'a> Diagnosis<'a> {
         if let Some(fault) = state.disturbance(involved).or_else(|| state.disturbance(&with_voters)) {
             return of_fault(fault);
         }
+        // A partition that is still active can block a path that the rules above do not follow, such as that to a coordinator.
+        let partition = state.faults.values().find(|fault| fault.blocks());
         match state.last_fault {
             None => Reason::Overload,
             Some(_) if state.quorum_leader().is_none() || state.controller.is_none() => {
                 self.no_quorum().unwrap_or(Reason::Election)
             }
-            Some(at) if state.now - at <= RECONNECT => Reason::Reconnect,
-            Some(_) => Reason::Stuck,
+            Some(at) => {
+                partition.map_or(if state.now - at <= RECONNECT { Reason::Reconnect } else { Reason::Stuck }, of_fault)
+            }
         }
     }
 }

@@ -181,7 +181,7 @@ impl Timeline {
             }
             // Only a quorum that has lost data has a leader with a shorter log.
             Observation::QuorumRole { role: QuorumRole::Leader, end, .. } => {
-                self.metadata_end = self.metadata_end.min(*end)
+                self.metadata_end = self.metadata_end.min(*end);
             }
             Observation::MetadataCommitted { base_offset, records, .. } => self.on_metadata(at, *base_offset, records),
             what if has_own_line(what) => self.show(seen),
@@ -222,7 +222,7 @@ impl Timeline {
                 }
             }
             Observation::IsrLocal { partition, leader_epoch, isr, .. } => {
-                self.on_isr(seen, *partition, *leader_epoch, isr)
+                self.on_isr(seen, *partition, *leader_epoch, isr);
             }
             &Observation::Truncate { partition, from, to, reason, .. } if from > to => match reason {
                 TruncateReason::Recovery => {

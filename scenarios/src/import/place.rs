@@ -24,6 +24,8 @@ const WAN_DELAY: Span = Span::from_ms(15);
 const ZONE_DELAY: Span = Span::from_ms(1);
 /// The site of brokers without a rack.
 const ONLY_SITE: &str = "site";
+/// The site of voters that only break ties. `sim audit` recommends host names with this word.
+const WITNESS: &str = "witness";
 /// Longest name of a site or host in bytes. It leaves room for prefixes and suffixes within the 253 of a scenario.
 const MAX_NAME: usize = 200;
 
@@ -62,6 +64,10 @@ pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, fin
         servers.push(host(machine, &topology).filter(|_| !is_spread).unwrap_or_else(|| {
             let place = zoo.servers[index].place();
             let site = match answers.sites {
+                Sites::Rack if topology.sites.len() > 1 && is_witness(machine) => {
+                    findings.assume(place, format!("`{machine}` is in a site of its own, as its name says"));
+                    find_or_add_site(WITNESS, &mut sites, &mut topology)
+                }
                 Sites::Rack => {
                     server_site(index, server_machines.len(), machine, &topology, (zoo.called, place), findings)
                 }
@@ -78,6 +84,11 @@ pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, fin
         report_renamed(&sites, &topology, brokers, findings);
     }
     Placed { topology, brokers: hosts, servers }
+}
+
+/// Whether a voter without a broker next to it is named as a tiebreaker.
+fn is_witness(machine: &str) -> bool {
+    machine.to_lowercase().split(['.', '-', '_']).any(|label| [WITNESS, "tiebreaker"].contains(&label))
 }
 
 impl Sites {

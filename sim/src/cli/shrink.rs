@@ -234,7 +234,7 @@ impl Given {
 
 /// `R-ACK-RULE at +7.006 s`, on the clock of all other reports: from the end of the warm-up.
 fn when(violation: &BrokenLaw, scenario: &Scenario) -> String {
-    format!("{} at {}", violation.law, since_warm_up(violation, scenario))
+    format!("{} at {}", models::laws::Law::label_of(&violation.law), since_warm_up(violation, scenario))
 }
 
 fn since_warm_up(violation: &BrokenLaw, scenario: &Scenario) -> String {

@@ -63,7 +63,7 @@ impl Effects<'_> {
         let (impact, lost) = (self.impact, self.impact.summary.lost);
         if lost.records > 0 {
             let (records, partitions) = (many(lost.records, "acknowledged record"), many(lost.partitions, "partition"));
-            self.add("lost-records", true, format!("{records} lost in {partitions}"));
+            self.add("lost-records", true, format!("{records} lost in {partitions}{}", self.clusters_with_loss()));
         }
         let readers: BTreeSet<String> = impact.skips.iter().map(|skip| skip.reader.name(&self.deployment)).collect();
         if !readers.is_empty() {
@@ -71,6 +71,21 @@ impl Effects<'_> {
                 (names(readers.into_iter().collect(), "reader"), many(impact.skipped_records(), "record"));
             self.add("skipped-records", true, format!("{readers} skipped {records} and never read them"));
         }
+    }
+
+    /// Names the clusters that lost records, if there are several. A mirror may still hold copies.
+    fn clusters_with_loss(&self) -> String {
+        if self.scenario.others.is_empty() {
+            return String::new();
+        }
+        let clusters: BTreeSet<ClusterId> = self.impact.losses.iter().map(|loss| loss.cluster).collect();
+        let is_mirrored = self.scenario.mirrors.iter().any(|mirror| clusters.contains(&mirror.from));
+        let clusters =
+            names(clusters.iter().map(|id| self.deployment.cluster_name(*id).to_owned()).collect(), "cluster");
+        format!(
+            " of {clusters}{}",
+            if is_mirrored { " (its mirror may hold copies; `sim dr` measures the RPO)" } else { "" }
+        )
     }
 
     fn write_outages(&mut self) {
@@ -250,7 +265,7 @@ impl Effects<'_> {
         };
         match (finished.judgement.ended_early, finished.judgement.is_clean()) {
             (true, false) => {
-                self.add("stopped", false, "the run stopped at the violation; all figures end there".to_owned())
+                self.add("stopped", false, "the run stopped at the violation; all figures end there".to_owned());
             }
             (true, true) => self.add("not-recovered", true, format!("the run ended before {subject} had recovered")),
             (false, _) => self.add("not-recovered", true, format!("{subject} did not recover")),

@@ -39,7 +39,7 @@ pub(super) fn metrics(of: &str, summary: &Summary, judgement: &Judgement, impact
     if counts.sent > 0 {
         row("writes", writes(summary, impact.map_or(Span::ZERO, |(impact, _)| impact.longest_without_producer())));
         row("latency", latency(summary));
-        row("within 1 s", phases(&summary.phases));
+        row("availability", phases(&summary.phases));
         row("total outage", total_outage(summary));
         row("error budget", whole.map_or_else(String::new, error_budget));
     }
@@ -107,13 +107,11 @@ fn latency(summary: &Summary) -> String {
     format!("median {half}, 99th percentile {most}, 99.9th {nearly_all}, slowest {slowest}")
 }
 
-/// What the faults did to clients; nothing where there is nothing to compare.
+/// Availability and median latency before, during and after the faults.
 fn phases(phases: &[PhaseSummary]) -> String {
-    if phases.len() < 2 {
-        return String::new();
-    }
     let one = |one: &PhaseSummary| {
         let when = match one.phase {
+            Phase::Before if phases.len() == 1 => "without faults",
             Phase::Before => "before the faults",
             Phase::During => "during",
             Phase::After => "after",
@@ -124,7 +122,7 @@ fn phases(phases: &[PhaseSummary]) -> String {
         };
         format!("{} {when} ({median})", percent(one.availability_ppm))
     };
-    phases.iter().map(one).collect::<Vec<_>>().join("; ")
+    format!("acknowledged within 1 s: {}", phases.iter().map(one).collect::<Vec<_>>().join("; "))
 }
 
 /// Parts per million as a percentage, rounded down.

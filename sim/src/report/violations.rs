@@ -30,7 +30,7 @@ pub(crate) fn in_order(judgement: &Judgement) -> Vec<(&LawReport, &Violation)> {
 /// `R-ACK-RULE violated at +7.006 s: ...`, with the time counted from `start`, the end of the warm-up.
 pub fn violated(invariant: &str, at: Instant, start: Instant, what: &str) -> String {
     match models::laws::Law::named(invariant) {
-        Some(_) => format!("{invariant} violated at {} s: {what}", moment(at, start)),
+        Some(law) => format!("{} violated at {} s: {what}", law.label(), moment(at, start)),
         None if invariant.starts_with("--") => what.to_owned(),
         None if invariant == crate::guard::PANIC => format!("{invariant} at {} s: {what}", moment(at, start)),
         None => format!("expectation not met: {what}"),
@@ -86,7 +86,8 @@ pub(super) fn causes(scenario: &Scenario, finished: &Finished) -> Vec<Cause> {
 
 /// The bugs among `defects` that are known to violate an invariant.
 pub fn suspects(invariant: &str, defects: Defects) -> Vec<Defect> {
-    defects.iter().filter(|defect| defect.facts().laws.contains(&invariant)).collect()
+    let id = models::laws::Law::named(invariant).map_or(invariant, |law| law.name());
+    defects.iter().filter(|defect| defect.facts().laws.contains(&id)).collect()
 }
 
 /// The cause that names the bugs among `defects` that are known to violate an invariant; `None` if there is none.

@@ -93,6 +93,7 @@ pub(super) fn text(
             format!(" ({})", many(group.faults as u64, "fault"))
         };
         let (runs, Group { law, smallest, what, .. }) = (many(group.seeds, one), group);
+        let law = models::laws::Law::label_of(law);
         let _ = writeln!(out, "\n{law} in {runs}, the smallest seed is {smallest}{faults}: {what}");
         if let Some(cause) = known_defect(&group.law, Instant::ZERO, defects) {
             let _ = writeln!(out, "  cause   {}", cause.text);
