@@ -53,7 +53,7 @@ fn nothing_is_an_outage_once_the_producers_have_stopped() {
     let scenario = scenario("end-of-run-outage");
     assert_eq!(complaints(&run(&scenario, 1)), Vec::<String>::new());
     let (story, _) = report(&scenario, 1);
-    assert!(!story.iter().any(|line| line.contains("have not come back")), "{story:#?}");
+    assert!(!story.iter().any(|line| line.contains("had not resumed")), "{story:#?}");
 }
 
 #[test]
@@ -73,8 +73,8 @@ fn a_broker_that_stops_in_order_closes_its_session_and_one_that_is_killed_lets_i
 #[test]
 fn the_story_tells_when_and_where_records_are_lost() {
     let (story, figures) = report(&scenario("end-of-run-outage"), 1);
-    let doomed = story.iter().find(|line| line.contains("still leads topic-0-0 in its own eyes"));
-    assert!(doomed.is_some_and(|line| line.ends_with("will be lost")), "{story:#?}");
+    let doomed = story.iter().find(|line| line.contains("is a stale leader of topic-0-0 and still acknowledges"));
+    assert!(doomed.is_some_and(|line| line.contains(" lost: ")), "{story:#?}");
     assert!(figures.lost.records > 0, "{figures:?}");
 }
 
@@ -94,8 +94,11 @@ fn one_outage_is_over_before_the_next_one_begins() {
     let scenario = scenario.expect("it is valid");
     for seed in 19..23 {
         let (story, _) = report(&scenario, seed);
-        let is_of_outage = |line: &&String| line.contains("without an answer") || line.contains("writes again, after");
-        let begins: Vec<_> = story.iter().filter(is_of_outage).map(|line| line.starts_with("from here on")).collect();
+        let is_of_outage = |line: &&String| line.contains("cannot write to") || line.contains("all partitions again");
+        let mut begins: Vec<_> =
+            story.iter().filter(is_of_outage).map(|line| line.contains("cannot write to")).collect();
+        // An outage begins with one line for each set of producers that it affects alike.
+        begins.dedup_by(|one, other| *one && *other);
         assert!(!begins.is_empty() && begins.chunks(2).all(|pair| pair == [true, false]), "seed {seed}: {story:#?}");
     }
 }

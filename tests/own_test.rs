@@ -44,7 +44,7 @@ fn a_check_runs_every_seed_and_leaves_the_smallest_failure() {
     assert_eq!(record.outcome.violation.map(|broken| broken.law), Some("R-ACK-RULE".to_owned()));
     assert!(std::fs::read_to_string(failure.page.as_ref().unwrap()).unwrap().contains("no-min-isr, seed 4"));
     let said = failure.to_string();
-    assert!(said.contains("no-min-isr, seed 4") && said.contains("BROKEN R-ACK-RULE"), "{said}");
+    assert!(said.contains("no-min-isr, seed 4") && said.contains("FAIL  R-ACK-RULE violated"), "{said}");
 }
 
 #[test]

@@ -37,7 +37,7 @@ fn a_clean_run_tells_its_story_and_its_record_verifies() {
     let run = sim(folder.path(), &["--seed", "7", "--duration", "60s", "--record", "seven.flt"]);
     let story = text(&run);
     assert_eq!(run.status.code(), Some(0), "{story}{}", errors(&run));
-    for part in ["scenario   stretch-cluster (seed 7)", "What happened", "Figures", "fingerprint "] {
+    for part in ["scenario   stretch-cluster (seed 7)", "\nTimeline (", "\nMetrics (", "fingerprint "] {
         assert!(story.contains(part), "`{part}` is missing in:\n{story}");
     }
     let replay = sim(folder.path(), &["replay", "seven.flt"]);
@@ -56,14 +56,14 @@ fn a_run_that_loses_data_exits_with_1_and_leaves_a_file_that_repeats_it() {
     let (seed, run) =
         lossy.into_iter().find(|(_, run)| run.status.code() == Some(1)).expect("one seed of ten loses data");
     let story = text(&run);
-    assert!(story.contains("NOT MET expect: permitted_losses"), "{story}");
+    assert!(story.contains("FAIL  expectation not met: expect: permitted_losses"), "{story}");
     let line = format!("run it again     cargo run -p sim -- run acks-1-loss --seed {seed}");
     assert!(story.contains(&line), "{story}");
     let file = format!("acks-1-loss-{seed}.flt");
     assert!(story.contains(&format!("replay {file}")), "{story}");
     let replay = sim(folder.path(), &["replay", &file]);
     assert!(text(&replay).contains("the same run"), "{}{}", text(&replay), errors(&replay));
-    assert!(text(&replay).contains("BROKEN expect.permitted_losses"), "{}", text(&replay));
+    assert!(text(&replay).contains("FAIL  expectation not met: expect: permitted_losses"), "{}", text(&replay));
     assert_eq!(replay.status.code(), Some(1));
 }
 
@@ -74,12 +74,16 @@ fn a_breach_is_explained_by_what_it_takes_and_what_led_to_it() {
     let explained = sim(folder.path(), &["explain", "hw-truncation-1.flt"]);
     let said = text(&explained);
     assert_eq!(explained.status.code(), Some(1), "{said}{}", errors(&explained));
-    for part in
-        ["BROKEN R-CANDIDATE-COMPLETE", "needed       f0 at +2.000", "f0 begins: kill broker1", "broker2", " <- "]
-    {
+    for part in [
+        "FAIL  R-CANDIDATE-COMPLETE violated",
+        "needed       f0 at +2.000",
+        "f0 begins: kill broker1",
+        "broker2",
+        " <- ",
+    ] {
         assert!(said.contains(part), "`{part}` is missing in:\n{said}");
     }
-    let clean = sim(folder.path(), &["explain", "three-zookeepers-2-1"]);
+    let clean = sim(folder.path(), &["explain", "rolling-restart"]);
     assert_eq!(clean.status.code(), Some(2));
     assert!(errors(&clean).contains("nothing to explain"), "{}", errors(&clean));
 }
@@ -142,14 +146,14 @@ fn a_known_breach_is_counted_and_what_else_is_broken_still_fails() {
     };
     let (code, story) = run(&[]);
     assert_eq!(code, Some(1));
-    assert!(story.contains("BROKEN R-NO-FULL-TRUNCATION"), "{story}");
+    assert!(story.contains("FAIL  R-NO-FULL-TRUNCATION violated"), "{story}");
     let (code, story) = run(&["--known-breach", "R-NO-FULL-TRUNCATION"]);
     assert_eq!(code, Some(0), "{story}");
-    assert!(story.contains("permitted: known to be broken"), "{story}");
+    assert!(story.contains("known to be broken, as the scenario says\n    R-NO-FULL-TRUNCATION "), "{story}");
     // What is known goes with the record.
     assert_eq!(sim(folder.path(), &["replay", "it.flt"]).status.code(), Some(0));
     let output = sim(folder.path(), &["run", "hw-truncation", "--known-breach", "R-CANDIDATE-COMPLETE"]);
-    assert!(text(&output).contains("BROKEN R-TRUNC-BELOW-HW"), "{}", text(&output));
+    assert!(text(&output).contains("FAIL  R-TRUNC-BELOW-HW violated"), "{}", text(&output));
 }
 
 /// Thousands of runs are compared by one word; what keeps their events in order must not show in it.
@@ -252,12 +256,12 @@ fn a_failing_run_is_shrunk_to_a_record_and_a_scenario_that_fail_alike() {
         assert!(story.contains(part), "`{part}` is missing in:\n{story}");
     }
     assert!(errors(&shrunk).starts_with("shrinking  hw-truncation (seed 0): "), "{}", errors(&shrunk));
-    let law = story.lines().find_map(|line| line.strip_prefix("BROKEN     ")).expect("the law is named");
+    let law = story.lines().find_map(|line| line.strip_prefix("FAIL  ")).expect("the law is named");
     let law = law.split(' ').next().expect("the law has a name").to_owned();
     let replay = sim(folder.path(), &["replay", "hw-truncation-0.min.flt"]);
     assert_eq!(replay.status.code(), Some(1), "{}", errors(&replay));
     let replayed = text(&replay);
-    assert!(replayed.contains("the same run") && replayed.contains(&format!("BROKEN {law}")), "{replayed}");
+    assert!(replayed.contains("the same run") && replayed.contains(&format!("FAIL  {law} violated")), "{replayed}");
     let again = sim(folder.path(), &["run", "hw-truncation-0.min.yaml", "--seed", "0"]);
     assert_eq!(again.status.code(), Some(1), "{}", errors(&again));
     assert!(text(&again).contains(&law), "{}", text(&again));
@@ -275,7 +279,11 @@ fn what_cannot_be_shrunk_is_told_apart() {
     let clean = sim(folder.path(), &["--seed", "7", "--duration", "20s", "--record", "clean.flt"]);
     assert_eq!(clean.status.code(), Some(0), "{}", errors(&clean));
     let table: &[(&[&str], i32, &str)] = &[
-        (&["shrink", "clean.flt"], 1, "stretch-cluster (seed 7): nothing to shrink: every law and expectation held"),
+        (
+            &["shrink", "clean.flt"],
+            1,
+            "stretch-cluster (seed 7): nothing to shrink: no invariant or expectation failed",
+        ),
         (&["shrink", "missing.flt"], 2, "missing.flt: "),
         (&["shrink"], 2, "required"),
         (&["shrink", "--scenario", "hw-truncation"], 2, "--seed"),
@@ -316,12 +324,13 @@ fn stories_are_told_where_there_are_brokers_and_refused_where_there_are_none() {
 fn a_partition_that_nobody_writes_to_is_no_outage_in_the_story() {
     let story = |args: &[&str]| text(&sim(folder().path(), &[&["run", "--rate", "20", "--cut"], args].concat()));
     let calm = story(&["1s", "--partitions", "100"]);
-    assert!(!calm.contains("without an answer") && !calm.contains("come back everywhere"), "{calm}");
-    assert!(!calm.contains("To look into"), "{calm}");
+    assert!(!calm.contains("cannot write to") && !calm.contains("had not resumed"), "{calm}");
+    assert!(calm.contains("PASS  ") && !calm.contains("To look into"), "{calm}");
     let cut = story(&["40s", "--partitions", "2"]);
-    assert!(cut.contains("partitions are left without an answer"), "{cut}");
-    assert!(cut.contains("every partition takes writes again, after "), "{cut}");
-    assert!(cut.contains("To look into\n  availability     high: "), "{cut}");
+    assert!(cut.contains(" cannot write to "), "{cut}");
+    assert!(cut.contains("all running producers can write to all partitions again"), "{cut}");
+    assert!(cut.contains("DEGRADED  ") && cut.contains(" could not write to "), "{cut}");
+    assert!(cut.contains("of writes were acknowledged within 1 s during the faults"), "{cut}");
 }
 
 /// As in the file that Kafka ships, `tickTime` is left out: a cut ends sessions.
@@ -455,7 +464,7 @@ fn an_experiment_runs_as_it_stands_and_leaves_its_journal_and_a_result() {
     let run = sim(folder.path(), &[&["run", "less.json", "--seed", "1"][..], &load, &files].concat());
     let told = text(&run);
     assert_eq!(run.status.code(), Some(1), "{told}{}", errors(&run));
-    assert!(told.contains("NOT MET in sync: under_replicated 0 at 20s; measured "), "{told}");
+    assert!(told.contains("expectation not met: in sync: under_replicated 0 at 20s; measured "), "{told}");
     let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).expect("it is there");
     let journal: serde_json::Value = serde_json::from_str(&read("journal.json")).expect("it is JSON");
     let met = |moment: &str| &journal["steady_states"][moment]["steady_state_met"];

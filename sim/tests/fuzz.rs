@@ -133,7 +133,7 @@ fn a_defect_is_found_grouped_and_its_replay_verifies() {
         let file = format!("out/{}", group["replay"].as_str().unwrap());
         let mut replay = Command::new(env!("CARGO_BIN_EXE_sim"));
         let replay = replay.current_dir(folder.path()).args(["replay", &file]).output().unwrap();
-        assert!(text(&replay).contains("the same run") && text(&replay).contains(&format!("BROKEN {law}")));
+        assert!(text(&replay).contains("the same run") && text(&replay).contains(&format!("FAIL  {law} violated")));
         assert_eq!(replay.status.code(), Some(1));
     }
     let junit = fs::read_to_string(folder.path().join("junit.xml")).unwrap();

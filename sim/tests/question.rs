@@ -78,14 +78,18 @@ fn files_that_name_no_sites_get_two_where_a_wan_is_asked_about() {
 #[test]
 fn each_class_of_finding_is_named_where_a_run_has_it() {
     let folder = folder();
-    let classes = |options: &str, faults: &str| -> Vec<String> {
+    let report = |options: &str, faults: &str| {
         let scenario = format!(
             "base: kraft-stretch-cluster\nexpect:\ncluster: {{kafka: {{options: {{{options}}}}}}}\nphases: {{faults: 130s}}\n\
              workload: {{topics: 1, records_per_second: 10}}\nschedule: {{faults: [{faults}]}}\n"
         );
         std::fs::write(folder.path().join("it.yaml"), scenario).expect("a file can be written");
         let story = text(&sim(folder.path(), &["run", "it.yaml"]));
-        assert!(story.contains("Figures"), "{faults}");
+        assert!(story.contains("\nMetrics ("), "{faults}");
+        story
+    };
+    let classes = |options: &str, faults: &str| -> Vec<String> {
+        let story = report(options, faults);
         let lines =
             story.lines().skip_while(|line| *line != "To look into").skip(1).take_while(|line| !line.is_empty());
         lines.map(|line| line[..19].trim().to_owned()).collect()
@@ -97,13 +101,18 @@ fn each_class_of_finding_is_named_where_a_run_has_it() {
     for (class, options, faults) in [
         ("imbalance", "", "{at: 5s, for: 20s, fault: kill, process: brokers}"),
         ("slowdown", "", "{at: 5s, for: 60s, fault: delay, between: [london, frankfurt], delay: 100ms}"),
-        ("slow detection", "broker.session.timeout.ms: 50000", "{at: 5s, for: 60s, fault: pause, process: broker1}"),
-        ("restless leaders", "leader.imbalance.check.interval.seconds: 5", &[rolling("1s"), rolling("65s")].join(", ")),
+        ("leader churn", "leader.imbalance.check.interval.seconds: 5", &[rolling("1s"), rolling("65s")].join(", ")),
         ("slow recovery", "broker.session.timeout.ms: 150000", "{at: 5s, for: 1s, fault: kill, process: broker1}"),
     ] {
         let found = classes(options, faults);
         assert!(found.iter().any(|found| found == class), "{class}: {found:?}");
     }
+    // Slow detection is a metric, and the timeout behind it is a cause.
+    let slow = report("broker.session.timeout.ms: 50000", "{at: 5s, for: 60s, fault: pause, process: broker1}");
+    let row = |label: &'static str| slow.lines().filter_map(move |line| line.trim_start().strip_prefix(label));
+    let seconds = row("time to detect").find_map(|rest| rest.trim_start().split_once(" s ")?.0.parse::<u32>().ok());
+    assert!(seconds.is_some_and(|seconds| seconds > 30), "{slow}");
+    assert!(row("Cause").any(|cause| cause.contains("broker.session.timeout.ms=50000")), "{slow}");
 }
 
 #[test]
@@ -145,7 +154,7 @@ fn a_run_that_keeps_going_tells_the_breach_and_leaves_the_record_of_the_run_that
     let short = sim(plain.path(), &["run", "no-min-isr"]);
     let long = sim(on.path(), &["run", "no-min-isr", "--keep-going"]);
     assert_eq!((short.status.code(), long.status.code()), (Some(1), Some(1)));
-    assert!(text(&long).contains("BROKEN R-ACK-RULE"), "{}", text(&long));
+    assert!(text(&long).contains("FAIL  R-ACK-RULE violated"), "{}", text(&long));
     assert_ne!(fingerprint(&text(&short)), fingerprint(&text(&long)), "it went on");
     let record = |folder: &tempfile::TempDir| {
         let file = std::fs::read_dir(folder.path()).unwrap().next().expect("a failure leaves a file").unwrap();
@@ -195,11 +204,12 @@ fn all_files_are_checked_whatever_is_wrong_with_the_first() {
 #[test]
 fn a_survey_leaves_what_ci_reads_and_goes_on_where_it_was() {
     let folder = folder();
-    let args = ["survey", "no-min-isr", "--seeds", "2", "--out", "kept", "--junit", "s.xml", "--json", "s.json"];
+    let args =
+        ["survey", "no-min-isr", "--verbose", "--seeds", "2", "--out", "kept", "--junit", "s.xml", "--json", "s.json"];
     let first = sim(folder.path(), &[&args[..], &["--annotate", "github"]].concat());
     let story = text(&first);
     assert_eq!(first.status.code(), Some(1), "{story}{}", String::from_utf8_lossy(&first.stderr));
-    for part in ["2 of 2 runs failed", "run no-min-isr --seed 0", "::error title=R-ACK-RULE", "facts judged"] {
+    for part in ["2 of 2 runs failed", "run no-min-isr --seed 0", "::error title=R-ACK-RULE", "invariants: checks"] {
         assert!(story.contains(part), "`{part}` is missing in:\n{story}");
     }
     let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).unwrap();
@@ -212,5 +222,5 @@ fn a_survey_leaves_what_ci_reads_and_goes_on_where_it_was() {
     let bytes = |name: &str| std::fs::read(folder.path().join(name)).unwrap();
     assert_eq!(bytes("kept/failures/0.flt"), bytes("run.flt"));
     let again = text(&sim(folder.path(), &args));
-    assert!(again.contains("2 of 2 runs failed") && !again.contains("facts judged"), "{again}");
+    assert!(again.contains("2 of 2 runs failed") && !again.contains("invariants: checks"), "{again}");
 }

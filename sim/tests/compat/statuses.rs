@@ -9,11 +9,11 @@ fn a_command_ends_with_the_status_that_scripts_know() {
     let table: &[(&str, i32, &str)] = &[
         ("--version", 0, "sim "),
         ("--seed 1 --duration 1s --topics 1 --partitions 1 --rate 10", 0, "stretch-cluster (seed 1)"),
-        ("run tiny.yaml --seed 1 --start-up-seed 2", 0, "every law held"),
+        ("run tiny.yaml --seed 1 --start-up-seed 2", 0, "PASS  "),
         ("run tiny.yaml --check-determinism", 0, "deterministic"),
         ("run lossy.yaml --seed 1", 1, "permitted_losses"),
         ("run no-min-isr --quiet", 1, "R-ACK-RULE"),
-        ("run no-min-isr --known-breach R-ACK-RULE", 0, "permitted"),
+        ("run no-min-isr --known-breach R-ACK-RULE", 0, "configuration allows: R-ACK-RULE"),
         ("run tiny", 2, "tiny"),
         ("run --no-such-flag", 2, "--no-such-flag"),
         ("replay lossy-1.flt", 1, "permitted_losses"),

@@ -45,7 +45,7 @@ fn a_file_that_was_asked_for_fails_the_command_where_all_is_well_otherwise() {
     let run = sim(folder.path(), &["run", "tiny.yaml", "--record", "wanted.flt"]).output().expect("it runs");
     let said = text(&run);
     assert_eq!(run.status.code(), Some(2), "{said}");
-    assert!(said.contains("every law held") && said.contains("wanted.flt: "), "{said}");
+    assert!(said.contains("PASS  ") && said.contains("wanted.flt: "), "{said}");
 }
 
 #[test]
