@@ -15,6 +15,12 @@ mod what_if;
 #[path = "cli/comparisons.rs"]
 mod comparisons;
 
+#[path = "cli/answer.rs"]
+mod answer;
+
+#[path = "cli/recomputed_summary.rs"]
+mod recomputed_summary;
+
 fn sim(folder: &Path, args: &[&str]) -> Output {
     Command::new(env!("CARGO_BIN_EXE_sim")).current_dir(folder).args(args).output().expect("the binary runs")
 }

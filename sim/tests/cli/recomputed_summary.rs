@@ -1,0 +1,390 @@
+//! An independent check of the `summary` line: its figures are recomputed from the `observation` lines of the same run.
+//!
+//! This file follows the definitions in `replay::impact` and deliberately shares no code with the simulator.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+use std::process::{Command, Output};
+
+use serde_json::{Value, json};
+
+const SECOND: u64 = 1_000_000_000;
+const SMALL: [&str; 6] = ["--topics", "1", "--partitions", "2", "--rate", "10"];
+/// Observations that the figures depend on. Others are skipped unparsed.
+const KINDS: &str = "send send_ok send_fail send_unknown append truncate log_loaded leader_begin poll first_position \
+                     position_reset subscribe up down pause resume active_controller fault_begin fault_end last_read";
+const FIGURES: [&str; 6] =
+    ["write_outage_ns", "lost_records", "failed_sends", "duplicates", "skipped_records", "split_brain_ns"];
+
+/// Cluster, topic and partition.
+type Partition = (usize, u64, u64);
+/// The record at each offset.
+type Log = BTreeMap<u64, u64>;
+
+struct Event {
+    at: u64,
+    process: usize,
+    cluster: usize,
+    kind: String,
+    what: Value,
+}
+
+struct Run {
+    /// End of the warm-up.
+    start: u64,
+    end: u64,
+    names: Vec<String>,
+    events: Vec<Event>,
+    /// All lines but the observations.
+    report: Vec<Value>,
+}
+
+fn number(value: &Value) -> u64 {
+    value.as_u64().unwrap_or_else(|| panic!("{value} is not a number"))
+}
+
+fn list(value: &Value) -> &[Value] {
+    value.as_array().map_or(&[], Vec::as_slice)
+}
+
+impl Event {
+    fn get(&self, field: &str) -> u64 {
+        number(&self.what[field])
+    }
+
+    fn partition(&self) -> Partition {
+        (self.cluster, number(&self.what["partition"]["topic"]), number(&self.what["partition"]["partition"]))
+    }
+
+    fn values(&self) -> impl Iterator<Item = u64> {
+        list(&self.what["values"]).iter().map(number)
+    }
+}
+
+impl Run {
+    fn parse(output: &str) -> Self {
+        let parse = |line: &str| serde_json::from_str::<Value>(line).expect("every line is JSON");
+        let (observations, report): (Vec<_>, Vec<_>) =
+            output.lines().partition(|line| line.starts_with(r#"{"type":"observation""#));
+        let report: Vec<_> = report.into_iter().map(parse).collect();
+        let names: Vec<_> =
+            list(&report[0]["processes"]).iter().map(|it| it["name"].as_str().expect("a name").to_owned()).collect();
+        // A cluster is identified by its first process.
+        let prefix = |process: usize| names[process].split_once('.').map(|(cluster, _)| cluster);
+        let clusters: Vec<_> =
+            (0..names.len()).map(|it| (0..it).find(|first| prefix(*first) == prefix(it)).unwrap_or(it)).collect();
+        let kinds: BTreeSet<_> = KINDS.split(' ').collect();
+        let events = observations.into_iter().filter_map(|line| {
+            let kind = line.split_once(r#""kind":""#)?.1.split('"').next().filter(|kind| kinds.contains(kind))?;
+            let mut line = parse(line);
+            let (at, process) = (number(&line["at"]), number(&line["process"]) as usize);
+            let event =
+                Event { at, process, cluster: clusters[process], kind: kind.to_owned(), what: line["what"].take() };
+            // MirrorMaker's clients are not applications.
+            (!names[process].starts_with("mirror-") || matches!(kind, "up" | "down")).then_some(event)
+        });
+        let events = events.collect();
+        Self {
+            start: number(&report[0]["warm_up_ns"]),
+            end: number(&report[report.len() - 1]["at"]),
+            names,
+            events,
+            report,
+        }
+    }
+
+    fn lines(&self, kind: &str) -> impl Iterator<Item = &Value> {
+        self.report.iter().filter(move |line| line["type"] == kind)
+    }
+
+    fn of(&self, kinds: &[&str]) -> impl Iterator<Item = &Event> {
+        self.events.iter().filter(move |event| kinds.contains(&event.kind.as_str()))
+    }
+
+    /// The events before the final read, and the moment at which the workload ends.
+    fn workload(&self) -> (&[Event], u64) {
+        let last_read = self.events.iter().position(|event| event.kind == "last_read");
+        last_read.map_or((&self.events, self.end), |index| (&self.events[..index], self.events[index].at))
+    }
+
+    fn measured(&self, from: u64, until: u64) -> u64 {
+        until.saturating_sub(from.max(self.start))
+    }
+
+    /// The longest time in which a running producer waited for a partition without any acknowledgement from it.
+    fn longest_stall(&self) -> u64 {
+        let (events, end) = self.workload();
+        let mut open: BTreeMap<(usize, Partition), BTreeSet<u64>> = BTreeMap::new();
+        let mut since: BTreeMap<(usize, Partition), u64> = BTreeMap::new();
+        let mut waits = Vec::new();
+        for event in events {
+            let key = || (event.process, event.partition());
+            match event.kind.as_str() {
+                "send" => {
+                    open.entry(key()).or_default().insert(event.get("value"));
+                    since.entry(key()).or_insert(event.at);
+                }
+                "send_ok" | "send_fail" | "send_unknown" => {
+                    let records = open.entry(key()).or_default();
+                    records.remove(&event.get("value"));
+                    if event.kind == "send_ok" {
+                        waits.extend(since.remove(&key()).map(|from| (from, event.at)));
+                        since.extend((!records.is_empty()).then_some((key(), event.at)));
+                    }
+                }
+                "down" | "pause" | "resume" => {
+                    for (key, records) in open.iter_mut().filter(|(key, _)| key.0 == event.process) {
+                        waits.extend(since.remove(key).map(|from| (from, event.at)));
+                        if event.kind == "down" {
+                            records.clear();
+                        } else if event.kind == "resume" && !records.is_empty() {
+                            since.insert(*key, event.at);
+                        }
+                    }
+                }
+                _ => {}
+            }
+        }
+        waits.extend(since.into_values().map(|from| (from, end)));
+        waits.into_iter().map(|(from, until)| self.measured(from, until)).max().unwrap_or(0)
+    }
+
+    /// The longest time in which an application had no running producer. A standby cluster shares the application.
+    fn longest_without_producer(&self, has_standby: bool) -> u64 {
+        let (events, end) = self.workload();
+        let (mut running, mut idle, mut longest) = (BTreeSet::new(), BTreeMap::new(), 0);
+        for event in events.iter().filter(|event| self.names[event.process].contains("producer-")) {
+            let application = if has_standby { 0 } else { event.cluster };
+            match event.kind.as_str() {
+                "up" | "resume" => {
+                    running.insert((application, event.process));
+                    longest = longest.max(idle.remove(&application).map_or(0, |from| self.measured(from, event.at)));
+                }
+                "down" | "pause" => {
+                    let was_running = running.remove(&(application, event.process));
+                    let was_last = was_running && running.iter().all(|(other, _)| *other != application);
+                    idle.extend(was_last.then_some((application, event.at)));
+                }
+                _ => {}
+            }
+        }
+        idle.into_values().map(|from| self.measured(from, end)).fold(longest, u64::max)
+    }
+
+    fn failed_sends(&self) -> u64 {
+        let id = |event: &Event| (event.cluster, event.get("value"));
+        let measured: BTreeSet<_> = self.of(&["send"]).filter(|event| event.at >= self.start).map(id).collect();
+        self.of(&["send_fail", "send_unknown"]).filter(|event| measured.contains(&id(event))).count() as u64
+    }
+
+    /// Processes that went down during a fault that still lasts at the final read.
+    fn permanently_down(&self) -> BTreeSet<usize> {
+        let (events, _) = self.workload();
+        let ended: BTreeSet<_> = events.iter().filter(|it| it.kind == "fault_end").map(|it| it.get("fault")).collect();
+        let lasting = events.iter().find(|it| it.kind == "fault_begin" && !ended.contains(&it.get("fault")));
+        let Some(lasting) = lasting.filter(|_| events.len() < self.events.len()) else { return BTreeSet::new() };
+        let changes = events.iter().filter(|it| matches!(it.kind.as_str(), "up" | "down"));
+        let last: BTreeMap<_, _> = changes.map(|it| (it.process, it)).collect();
+        last.into_values().filter(|it| it.kind == "down" && it.at >= lasting.at).map(|it| it.process).collect()
+    }
+
+    /// The log of each partition's last leader, or of the longest surviving replica. Retention deletes nothing here.
+    fn final_logs(&self) -> BTreeMap<Partition, Log> {
+        let mut logs: BTreeMap<(Partition, usize), Log> = BTreeMap::new();
+        let mut leaders: BTreeMap<Partition, (u64, usize)> = BTreeMap::new();
+        for event in self.of(&["append", "truncate", "log_loaded", "leader_begin"]) {
+            let (partition, replica) = (event.partition(), (event.partition(), event.process));
+            let end = match event.kind.as_str() {
+                "append" => event.get("base_offset"),
+                "truncate" => event.get("to"),
+                "log_loaded" => event.get("leo"),
+                _ => {
+                    if leaders.get(&partition).is_none_or(|(epoch, _)| *epoch <= event.get("leader_epoch")) {
+                        leaders.insert(partition, (event.get("leader_epoch"), event.process));
+                    }
+                    continue;
+                }
+            };
+            if event.what["reason"] == "full" {
+                // The replica starts over at the leader's log start, below which retention has deleted the records.
+                let deleted = leaders.get(&partition).and_then(|(_, leader)| logs.get(&(partition, *leader))).cloned();
+                logs.insert(replica, deleted.unwrap_or_default());
+            }
+            let log = logs.entry(replica).or_default();
+            log.split_off(&end);
+            log.extend((end..).zip(event.values()));
+        }
+        let gone = self.permanently_down();
+        let final_log = |(partition, (_, leader)): (Partition, (u64, usize))| {
+            let counts = |replica| if gone.contains(&leader) { !gone.contains(&replica) } else { replica == leader };
+            let candidates = logs.iter().filter(|((of, replica), _)| *of == partition && counts(*replica));
+            (partition, candidates.map(|(_, log)| log).max_by_key(|log| log.len()).cloned().unwrap_or_default())
+        };
+        leaders.into_iter().map(final_log).collect()
+    }
+
+    fn lost_and_duplicated(&self, logs: &BTreeMap<Partition, Log>) -> (u64, u64) {
+        let mut acknowledged: BTreeMap<Partition, BTreeSet<u64>> = BTreeMap::new();
+        for event in self.of(&["send_ok"]) {
+            acknowledged.entry(event.partition()).or_default().insert(event.get("value"));
+        }
+        let (mut lost, mut duplicates) = (0, 0);
+        for (partition, records) in acknowledged {
+            let log = logs.get(&partition).cloned().unwrap_or_default();
+            let kept: BTreeSet<_> = log.values().copied().collect();
+            lost += records.difference(&kept).count() as u64;
+            duplicates += (log.len() - kept.len()) as u64;
+        }
+        (lost, duplicates)
+    }
+
+    /// Records between a reader's first and last position that it never received. A group is one reader.
+    fn skipped(&self, logs: &BTreeMap<Partition, Log>) -> u64 {
+        let groups: BTreeMap<_, _> =
+            self.of(&["subscribe"]).map(|it| (it.process, it.what["group"].to_string())).collect();
+        let mut readers = BTreeMap::new();
+        for event in self.of(&["first_position", "position_reset", "poll"]) {
+            let offset =
+                ["base_offset", "to", "offset"].iter().find_map(|it| event.what[it].as_u64()).expect("an offset");
+            let reader = groups.get(&event.process).unwrap_or(&self.names[event.process]);
+            let (passed, received) =
+                readers.entry((reader, event.partition())).or_insert((offset..offset, BTreeSet::new()));
+            passed.end = offset + event.values().count() as u64;
+            received.extend(event.values());
+        }
+        let skipped = readers.iter().flat_map(|((_, partition), (passed, received))| {
+            let log = logs.get(partition).into_iter().flatten();
+            log.filter(|(offset, record)| passed.contains(offset) && !received.contains(record))
+        });
+        skipped.count() as u64
+    }
+
+    /// Total time with more than one active controller, in the worst cluster.
+    fn split_brain(&self) -> u64 {
+        let mut clusters: BTreeMap<usize, (BTreeSet<usize>, u64, u64)> = BTreeMap::new();
+        let during =
+            |active: &BTreeSet<usize>, from, until| if active.len() > 1 { self.measured(from, until) } else { 0 };
+        for event in self.of(&["active_controller", "down"]) {
+            let (active, since, total) = clusters.entry(event.cluster).or_default();
+            *total += during(active, *since, event.at);
+            *since = event.at;
+            active.remove(&event.process);
+            active.extend((event.what["active"] == true).then_some(event.process));
+        }
+        clusters.values().map(|(active, since, total)| total + during(active, *since, self.end)).max().unwrap_or(0)
+    }
+}
+
+/// Compares the summary of a run with the recomputed one, and returns the summary.
+fn check(label: &str, output: &Output, scenario: &str) -> Value {
+    assert!(matches!(output.status.code(), Some(0 | 1)), "{label}: {}", String::from_utf8_lossy(&output.stderr));
+    let run = Run::parse(str::from_utf8(&output.stdout).expect("output is UTF-8"));
+    let summary = run.lines("summary").next().expect("a run has a summary");
+    let outage = run.longest_stall().max(run.longest_without_producer(scenario.contains("begins: fail-over")));
+    let outage = if outage < SECOND { 0 } else { outage };
+    let logs = run.final_logs();
+    let (lost, duplicates) = run.lost_and_duplicated(&logs);
+    let (failed, skipped, split_brain) = (run.failed_sends(), run.skipped(&logs), run.split_brain());
+    let reported = FIGURES.map(|figure| (figure, number(&summary[figure])));
+    let recomputed: Vec<_> =
+        FIGURES.into_iter().zip([outage, lost, failed, duplicates, skipped, split_brain]).collect();
+    assert_eq!(reported[..], recomputed, "{label}: reported (left) and recomputed (right)");
+
+    let is_violated = run.lines("law").any(|law| law["outcome"] == "broken")
+        || run.lines("expectation").any(|it| it["met"] == false && it["severity"] == "critical");
+    let is_degraded =
+        outage > 30 * SECOND || lost + failed + skipped + split_brain > 0 || summary["recovered"] == false;
+    let status = match (is_violated, is_degraded) {
+        (true, _) => "fail",
+        (false, true) => "degraded",
+        (false, false) => "pass",
+    };
+    assert_eq!(summary["status"], status, "{label}: {summary:#}");
+    assert_eq!(output.status.code(), Some(i32::from(is_violated)), "{label}");
+    check_consistency(label, &run, summary);
+    summary.clone()
+}
+
+/// Checks that the verdict, the effects, the causes and the detail lines of a report agree.
+fn check_consistency(label: &str, run: &Run, summary: &Value) {
+    let effects = list(&summary["effects"]);
+    let rank = |it: &Value| ["fail", "degraded", "pass"].iter().position(|status| it["status"] == *status);
+    assert!(effects.is_sorted_by_key(rank), "{label}: the worst effect is not first in {summary:#}");
+    assert_eq!((&summary["status"], &summary["headline"]), (&effects[0]["status"], &effects[0]["text"]), "{label}");
+    let states = |id: &str| effects.iter().any(|effect| effect["id"] == id);
+    for (figure, bad_news, good_news, symptom) in [
+        ("write_outage_ns", &["write-outage", "no-producer"][..], Some("no-outage"), Some("write_outage")),
+        ("lost_records", &["lost-records"], Some("no-loss"), Some("lost_records")),
+        ("failed_sends", &["failed-sends"], Some("no-outage"), Some("failed_sends")),
+        ("skipped_records", &["skipped-records"], None, Some("skipped_records")),
+        ("split_brain_ns", &["split-brain"], None, Some("split_brain")),
+        ("duplicates", &["duplicates"], None, None),
+    ] {
+        let happened = number(&summary[figure]) > 0;
+        assert_eq!(bad_news.iter().any(|id| states(id)), happened, "{label}: {figure} in {summary:#}");
+        assert!(!(happened && good_news.is_some_and(states)), "{label}: {figure} is denied in {summary:#}");
+        let is_explained =
+            symptom.is_none_or(|it| list(&summary["causes"]).iter().any(|cause| cause["explains"] == it));
+        assert!(!happened || is_explained, "{label}: {figure} has no cause in {summary:#}");
+    }
+    assert_eq!(states("not-recovered") || states("stopped"), summary["recovered"] == false, "{label}: {summary:#}");
+    for line in run.lines("write_stall").chain(run.lines("loss")) {
+        assert!(!list(&line["causes"]).is_empty(), "{label}: no cause in {line}");
+    }
+    for (kind, figure) in [("loss", "lost_records"), ("skip", "skipped_records")] {
+        assert_eq!(
+            json!(run.lines(kind).map(|line| number(&line["records"])).sum::<u64>()),
+            summary[figure],
+            "{label}"
+        );
+    }
+}
+
+fn sim(folder: &Path, args: &[&str]) -> Output {
+    Command::new(env!("CARGO_BIN_EXE_sim")).current_dir(folder).args(args).output().expect("the binary runs")
+}
+
+fn printed(folder: &Path, args: &[&str]) -> String {
+    let output = sim(folder, args);
+    assert!(output.status.success(), "{args:?}: {}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8(output.stdout).expect("output is UTF-8")
+}
+
+#[test]
+fn the_summary_of_every_built_in_scenario_follows_from_its_observations() {
+    let folder = tempfile::tempdir().expect("a temporary directory can be created");
+    let mut summaries = Vec::new();
+    for name in printed(folder.path(), &["scenarios", "list"]).lines().filter_map(|line| line.split(' ').next()) {
+        let run = |flags: &[&str]| sim(folder.path(), &[&["run", name, "--format", "json"], flags].concat());
+        // A standby without producers refuses `--rate`, and a ZooKeeper ensemble refuses all of these flags.
+        let only_active = ["--topics", "1", "--partitions", "2", "--set", "active.rate=5"];
+        let mut attempts = [&SMALL, &only_active].into_iter().map(|flags| run(flags));
+        let output = attempts.find(|output| output.status.code() != Some(2)).unwrap_or_else(|| run(&[]));
+        summaries.push(check(name, &output, &printed(folder.path(), &["scenarios", "show", name])));
+    }
+    // No built-in scenario writes duplicates under so small a workload.
+    let scenario = include_str!("data/duplicates-and-records-read.yaml");
+    std::fs::write(folder.path().join("retries.yaml"), scenario).expect("the file can be written");
+    let args = ["run", "retries.yaml", "--seed", "1", "--partitions", "2", "--rate", "100", "--format", "json"];
+    summaries.push(check("retries.yaml", &sim(folder.path(), &args), scenario));
+    for figure in FIGURES {
+        assert!(summaries.iter().any(|summary| summary[figure] != 0), "no scenario exercises {figure}");
+    }
+}
+
+#[test]
+fn the_summary_of_a_fuzzed_schedule_follows_from_its_observations() {
+    let folder = tempfile::tempdir().expect("a temporary directory can be created");
+    for seed in 0..8 {
+        let (base, seeds) = (["stretch-cluster", "kraft-stretch-cluster"][seed % 2], format!("{seed}..{}", seed + 1));
+        let scenario = printed(
+            folder.path(),
+            &[&["fuzz", "--scenario", base, "--show", "--seeds", &seeds, "--duration", "150s"][..], &SMALL].concat(),
+        );
+        std::fs::write(folder.path().join("fuzzed.yaml"), &scenario).expect("the file can be written");
+        let flags = scenario.split_once("`sim run FILE ").and_then(|(_, rest)| rest.split('`').next());
+        let flags = flags.expect("the header names the seeds").split(' ');
+        let args: Vec<_> = ["run", "fuzzed.yaml", "--format", "json"].into_iter().chain(flags).collect();
+        check(&format!("fuzz --scenario {base} --seeds {seeds}"), &sim(folder.path(), &args), &scenario);
+    }
+}
