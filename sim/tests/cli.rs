@@ -105,7 +105,8 @@ fn two_runs_are_told_apart_by_what_they_are_given_and_where_they_part() {
         assert!(seeds.contains(part), "`{part}` is missing in:\n{seeds}");
     }
     let setting = text(&sim(folder.path(), &["diff", "acks-1-loss", "--set", "acks=all"]));
-    for part in ["  acks\n    first    1\n    second   all\n", "The timelines first differ at +2"] {
+    // A stall counts from the sends that were in flight at the cut, at +20 s.
+    for part in ["  acks\n    first    1\n    second   all\n", "The timelines first differ at +19.9"] {
         assert!(setting.contains(part), "`{part}` is missing in:\n{setting}");
     }
 }
@@ -247,7 +248,8 @@ fn a_scenario_of_the_library_can_be_printed_checked_and_run() {
     assert!(list.lines().count() >= 6, "{list}");
     let from_file = text(&sim(folder.path(), &["run", "mine.yaml", "--seed", "3", "--quiet"]));
     let from_library = text(&sim(folder.path(), &["run", "one-way-wan-cut", "--seed", "3", "--quiet"]));
-    assert_eq!(from_file, from_library);
+    // The suggested commands name the scenario as it was typed.
+    assert_eq!(from_file.replace("mine.yaml", "one-way-wan-cut"), from_library);
 }
 
 #[test]
