@@ -359,7 +359,9 @@ fn the_summary_of_every_built_in_scenario_follows_from_its_observations() {
         // A standby without producers refuses `--rate`, and a ZooKeeper ensemble refuses all of these flags.
         let only_active = ["--topics", "1", "--partitions", "2", "--set", "active.rate=5"];
         let mut attempts = [&SMALL, &only_active].into_iter().map(|flags| run(flags));
-        let output = attempts.find(|output| output.status.code() != Some(2)).unwrap_or_else(|| run(&[]));
+        let output = attempts.find(|output| output.status.code() != Some(2));
+        // An ensemble that never recovers would spend minutes of virtual time on elections.
+        let output = output.unwrap_or_else(|| run(&["--set", "phases.quiet_limit=20s"]));
         summaries.push(check(name, &output, &printed(folder.path(), &["scenarios", "show", name])));
     }
     // No built-in scenario writes duplicates under so small a workload.
