@@ -60,7 +60,7 @@ fn files_that_name_no_sites_get_two_where_a_wan_is_asked_about() {
         let output = sim(folder.path(), &[args, &["--rate", "5", "--topics", "1"]].concat());
         (output.status.code(), text(&output) + &String::from_utf8_lossy(&output.stderr))
     };
-    let assumed = "assumed: the WAN lies between site-1 (localhost, app-site-1) and site-2 (localhost-2, app-site-2)";
+    let assumed = "assumed: two sites, site-1 (localhost, app-site-1) and site-2 (localhost-2, app-site-2)";
     for args in
         [&["run", "--cut", "20s"][..], &["survey", "--cut", "20s", "--seeds", "0..1"], &["run", "one-way-wan-cut"]]
     {
@@ -142,7 +142,7 @@ fn a_cut_that_cannot_be_had_is_refused_with_what_can() {
         (&["--cut", "soon"], "--cut soon: expected a number with a unit"),
         (&["--cut", "0s"], "--cut 0s: expected"),
         (&["--cut", "40s", "--cut-site", "lodnon"], "did you mean `london`?"),
-        (&["run", "last-replica-standing", "--cut", "40s"], "all hosts stand in one site, london"),
+        (&["run", "last-replica-standing", "--cut", "40s"], "all hosts are in one site, london"),
     ];
     refuses(table);
 }
