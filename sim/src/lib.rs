@@ -12,6 +12,7 @@
 //!
 //! Absent by design: protocol logic. What a broker or a ZooKeeper server does stands in `models`.
 
+pub mod audit;
 mod base;
 pub mod check;
 #[cfg(feature = "cli")]

@@ -1,5 +1,8 @@
 //! The command as a user runs it: exit status, output, files.
 
+#[path = "cli/audit.rs"]
+mod audit;
+
 #[path = "cli/inputs.rs"]
 mod inputs;
 

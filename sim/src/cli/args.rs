@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use scenarios::{Scenario, Seeds};
 
+use super::audit::AuditArgs;
 use super::bridge::BridgeCommand;
 use super::changes::Changes;
 use super::cluster::ClusterArgs;
@@ -54,6 +55,10 @@ pub struct Cli {
 /// What to do.
 #[derive(Debug, Subcommand)]
 pub enum Command {
+    /// Start here: run the standard failures for a cluster, and recommend verified changes that meet a goal.
+    ///
+    /// Exit status: 0 done, 1 an invariant was violated or, with --check, the goal was missed, 2 bad input.
+    Audit(AuditArgs),
     /// Run a scenario once and report the verdict, the impact on clients, the causes and the timeline.
     Run(RunArgs),
     /// Repeat a recorded run, verify it at every checkpoint, and name the first difference; or look at it at any moment.

@@ -40,6 +40,11 @@ impl Work {
         Ok(Self { jobs: threads(jobs), progress: SignOfLife::new(total, "runs"), stop: interruptible()? })
     }
 
+    /// Announces `count` runs beyond those that are done, for work whose total grows.
+    pub(super) fn expect(&self, count: u64) {
+        self.progress.expect(count);
+    }
+
     /// Whether it is to end early.
     pub(super) fn is_interrupted(&self) -> bool {
         self.stop.load(Ordering::Relaxed)

@@ -410,7 +410,7 @@ impl Files {
 const PROJECTS: &[&str] = &["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
 
 /// The files of a folder that configure a cluster.
-fn within(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
+pub(super) fn within(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     let bad = |why: &dyn Display| Failure::Input(format!("{}: {why}", folder.display()));
     if let Some(project) = PROJECTS.iter().map(|name| folder.join(name)).find(|path| path.is_file()) {
         return Ok(vec![project]);

@@ -2,6 +2,7 @@
 
 mod advice;
 pub mod args;
+pub mod audit;
 pub mod bridge;
 mod campaign;
 pub mod changes;
@@ -135,6 +136,7 @@ pub fn main() -> ExitCode {
             run::run(&RunArgs { scenario: None, cluster, flags: cli.run })
         }
         Some(Command::Run(args)) => run::run(&args),
+        Some(Command::Audit(args)) => audit::audit(&args),
         Some(Command::Replay(args)) => replay::replay(&args),
         Some(Command::Report(args)) => report::report(&args),
         Some(Command::Explain(args)) => explain::explain(&args),

@@ -9,7 +9,13 @@ const HEADINGS: [&str; 6] = ["Timeline", "Metrics", "Invariants", "Violations th
 
 /// The line with its colours.
 pub(super) fn painted(line: &str) -> Cow<'_, str> {
-    for (status, style) in [("FAIL", style().red()), ("DEGRADED", style().yellow()), ("PASS", style().green())] {
+    for (status, style) in [
+        ("FAIL", style().red()),
+        ("DEGRADED", style().yellow()),
+        ("PASS", style().green()),
+        ("GOAL MISSED", style().red()),
+        ("GOAL MET", style().green()),
+    ] {
         if line.strip_prefix(status).is_some_and(|rest| rest.starts_with("  ")) {
             return first(line, status.len(), &style.bold());
         }

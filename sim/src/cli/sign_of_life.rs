@@ -43,6 +43,11 @@ impl SignOfLife {
         self.show();
     }
 
+    /// Raises the total, if necessary, to `count` more than are done.
+    pub(super) fn expect(&self, count: u64) {
+        self.bar.set_length(self.bar.length().unwrap_or(0).max(self.bar.position() + count));
+    }
+
     /// One more is done.
     pub(super) fn one_more(&self) {
         self.bar.inc(1);

@@ -33,7 +33,7 @@ pub struct CaseResult {
     pub failure: Option<Failure>,
     /// Its impact on clients, if the campaign measured that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub metrics: Option<Metrics>,
+    pub metrics: Option<Box<Metrics>>,
 }
 
 impl CaseResult {
@@ -174,7 +174,7 @@ pub fn run<R: Runner>(
         virtual_ns: outcome.ended.as_ns(),
         reached,
         failure,
-        metrics: finished.ok().and_then(|(_, metrics)| metrics),
+        metrics: finished.ok().and_then(|(_, metrics)| metrics).map(Box::new),
     };
     let record = result.failure.is_some().then(|| {
         Box::new(Record {

@@ -62,7 +62,7 @@ impl<'a> Impacts<'a> {
     }
 
     fn measured(&self) -> impl Iterator<Item = (u64, &'a Metrics)> {
-        self.results.values().filter_map(|result| Some((result.seed, result.metrics.as_ref()?)))
+        self.results.values().filter_map(|result| Some((result.seed, result.metrics.as_deref()?)))
     }
 
     /// Runs that passed, were degraded and failed. A run that was not measured counts only if it failed.
@@ -87,7 +87,7 @@ impl<'a> Impacts<'a> {
         };
         let badness = |it: &Metrics| (it.lost_records, it.skipped_records, !it.recovered, it.write_outage_ns);
         let runs = || self.results.values().filter(|result| status(result) == Some(worst));
-        let example = runs().rev().max_by_key(|result| result.metrics.as_ref().map(badness));
+        let example = runs().rev().max_by_key(|result| result.metrics.as_deref().map(badness));
         let example = example.map_or_else(String::new, |result| {
             let failure = result
                 .failure

@@ -1,0 +1,90 @@
+//! `sim audit` names the causes, and its recommendation works when it is applied to the user's files.
+
+use std::fs;
+use std::path::Path;
+
+use serde_json::Value;
+
+use super::{errors, folder, sim, text};
+
+fn json(folder: &Path, args: &[&str]) -> Vec<Value> {
+    let output = sim(folder, &[&["audit", "--seeds", "0..1", "--format", "json"], args].concat());
+    assert_eq!(output.status.code(), Some(0), "{}", errors(&output));
+    text(&output).lines().map(|line| serde_json::from_str(line).expect("each line is JSON")).collect()
+}
+
+fn line<'a>(lines: &'a [Value], kind: &str) -> Option<&'a Value> {
+    lines.iter().find(|line| line["type"] == kind)
+}
+
+#[test]
+fn the_stretch_cluster_has_two_causes_and_meets_the_goal_after_the_recommended_edits() {
+    let folder = folder();
+    let files =
+        scenarios::library::STRETCH_CLUSTER_BROKERS.iter().chain([&scenarios::library::STRETCH_CLUSTER_ZOO_CFG]);
+    fs::create_dir(folder.path().join("stretch-cluster")).unwrap();
+    files.for_each(|(path, content)| fs::write(folder.path().join(path), content).unwrap());
+    let before = json(folder.path(), &["--cluster", "stretch-cluster/*", "--page", "audit.html"]);
+    assert_eq!(line(&before, "audit").unwrap()["goal_met"], false);
+    let lost = line(&before, "failure").unwrap();
+    let causes: Vec<&str> = lost["causes"].as_array().unwrap().iter().map(|it| it["id"].as_str().unwrap()).collect();
+    assert!(lost["failure"] == "london lost" && causes.contains(&"no-quorum") && causes.contains(&"min-isr"), "{lost}");
+    assert!(fs::read_to_string(folder.path().join("audit.html")).unwrap().contains("Set min.insync.replicas=2"));
+
+    for edit in line(&before, "recommendation").unwrap()["edits"].as_array().unwrap() {
+        let Some(path) = edit["file"].as_str().map(|file| folder.path().join(file)) else { continue };
+        let (old, new) = (fs::read_to_string(&path).unwrap(), edit["text"].as_str().unwrap());
+        let mut lines: Vec<&str> = old.lines().collect();
+        match edit["line"].as_u64() {
+            Some(number) => lines[number as usize - 1] = new,
+            None => lines.push(new),
+        }
+        fs::write(path, lines.join("\n")).unwrap();
+    }
+    let after = json(folder.path(), &["--cluster", "stretch-cluster/*", "--check"]);
+    assert_eq!(
+        (&line(&after, "audit").unwrap()["goal_met"], line(&after, "recommendation")),
+        (&Value::Bool(true), None)
+    );
+}
+
+#[test]
+fn a_sound_three_zone_cluster_gets_no_recommendation() {
+    let output = sim(folder().path(), &["audit", "three-zones", "--seeds", "0..1", "--check"]);
+    let report = text(&output);
+    assert!(
+        output.status.success() && report.starts_with("GOAL MET") && !report.contains("Recommendation"),
+        "{report}"
+    );
+    for failure in [
+        "zone-c lost",
+        "zone-b isolated",
+        "link zone-a / zone-c cut",
+        "cut one way",
+        "zone-a slow",
+        "controller killed",
+        "broker killed",
+        "rolling restart",
+    ] {
+        assert!(report.contains(failure), "{failure}: {report}");
+    }
+}
+
+#[test]
+fn a_failure_can_be_printed_as_a_scenario_and_bad_input_is_refused() {
+    let folder = folder();
+    for failure in
+        ["london-lost", "london-isolated", "london-cut-one-way", "london-slow", "broker-killed", "rolling-restart"]
+    {
+        let shown = text(&sim(folder.path(), &["audit", "stretch-cluster", "--show", failure]));
+        assert!(scenarios::Scenario::parse(failure, &shown).is_ok_and(|it| !it.faults.is_empty()), "{shown}");
+    }
+    for (args, message) in [
+        (&["two-clusters"][..], "several clusters"),
+        (&["stretch-cluster", "--show", "x"], "london-lost"),
+        (&["stretch-cluster", "--survive", "link-cut"], "too few sites"),
+    ] {
+        let output = sim(folder.path(), &[&["audit"], args].concat());
+        assert!(output.status.code() == Some(2) && errors(&output).contains(message), "{}", errors(&output));
+    }
+}
