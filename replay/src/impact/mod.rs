@@ -20,6 +20,7 @@ use serde::Serialize;
 
 pub use cause::{Cause, CauseId, Symptom};
 pub use recorder::Recorder;
+pub use writes::{Stalled, by_producer};
 
 use crate::story::errors::Errors;
 use crate::story::figures::Summary;

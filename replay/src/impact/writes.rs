@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use models::id::{ProcessId, TopicPartition};
 use models::observation::{Observation, Observed};
-use models::time::Instant;
+use models::time::{Instant, Span};
 
 use super::{STALL, WriteStall};
 
@@ -105,12 +105,35 @@ fn stall(
     Some(WriteStall { producer, partition, from, until, resumed, causes: Vec::new() })
 }
 
+/// The worst stall of one producer, with the partitions that suffered about as much.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Stalled {
+    /// Start of the first of those stalls.
+    pub from: Instant,
+    /// Partitions that stalled for at least half of `longest`.
+    pub partitions: usize,
+    /// The longest stall.
+    pub longest: Span,
+}
+
+/// Summarises stalls per producer, for the verdict and the timeline alike.
+pub fn by_producer(stalls: &[WriteStall]) -> BTreeMap<ProcessId, Stalled> {
+    let mut own: BTreeMap<ProcessId, Vec<&WriteStall>> = BTreeMap::new();
+    stalls.iter().for_each(|stall| own.entry(stall.producer).or_default().push(stall));
+    let summarise = |(producer, mut stalls): (ProcessId, Vec<&WriteStall>)| {
+        let longest = stalls.iter().map(|stall| stall.duration()).max()?;
+        stalls.retain(|stall| stall.duration() * 2 >= longest);
+        let partitions = stalls.iter().map(|stall| stall.partition).collect::<BTreeSet<_>>().len();
+        Some((producer, Stalled { from: stalls.iter().map(|stall| stall.from).min()?, partitions, longest }))
+    };
+    own.into_iter().filter_map(summarise).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use models::id::ValueId;
     use models::kafka::config::Acks;
     use models::kafka::protocol::ErrorCode;
-    use models::time::Span;
 
     use super::*;
 

@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use models::id::{ClusterId, ProcessId, TopicPartition};
+use models::id::{ClusterId, ProcessId};
 use models::time::{Instant, Span};
 use scenarios::deployment::Deployment;
 
 use super::about;
 use super::event::Event;
 use super::timeline::{Entry, OUTAGE};
-use crate::impact::{Impact, Symptom, WriteStall};
+use crate::impact::{Impact, Stalled, Symptom, WriteStall, by_producer};
 
 /// Resets that are closer than this are one event: a consumer resets its partitions broker by broker.
 const RESETS: Span = Span::from_secs(3);
@@ -37,16 +37,9 @@ pub(super) fn entries(mut stalls: Vec<WriteStall>, of: usize) -> Vec<Entry> {
 
 /// One event for each set of producers that suffered alike.
 fn stalled(outage: &[WriteStall], of: usize) -> Vec<Entry> {
-    let mut producers: BTreeMap<ProcessId, (Instant, BTreeSet<TopicPartition>, Span)> = BTreeMap::new();
-    for stall in outage {
-        let (_, partitions, longest) =
-            producers.entry(stall.producer).or_insert((stall.from, BTreeSet::new(), Span::ZERO));
-        partitions.insert(stall.partition);
-        *longest = (*longest).max(stall.duration());
-    }
     let mut alike: BTreeMap<(usize, String), (Instant, Vec<ProcessId>, Span)> = BTreeMap::new();
-    for (producer, (from, partitions, longest)) in producers {
-        let (at, all, most) = alike.entry((partitions.len(), about(longest))).or_insert((from, Vec::new(), longest));
+    for (producer, Stalled { from, partitions, longest }) in by_producer(outage) {
+        let (at, all, most) = alike.entry((partitions, about(longest))).or_insert((from, Vec::new(), longest));
         (*at, *most) = ((*at).min(from), (*most).max(longest));
         all.push(producer);
     }
@@ -96,7 +89,7 @@ pub(super) fn of_impact(impact: &Impact, deployment: &Deployment) -> Vec<(Cluste
 
 #[cfg(test)]
 mod tests {
-    use models::id::Topic;
+    use models::id::{Topic, TopicPartition};
 
     use super::super::names::Names;
     use super::super::timeline::lines;
@@ -143,10 +136,16 @@ mod tests {
         let expected = [
             line(10_000, "near cannot write to 1 of 3 partitions, for up to 10 s"),
             line(20_000, RESUMED),
-            line(21_000, "near cannot write to 2 of 3 partitions, for up to 39 s"),
+            line(21_000, "near cannot write to 1 of 3 partitions, for up to 39 s"),
             line(60_000, "writes had not resumed when the producers stopped"),
         ];
         assert_eq!(lines, expected);
+    }
+
+    #[test]
+    fn a_partition_that_stalls_only_briefly_is_not_counted_with_the_long_stall() {
+        let lines = text(&[(0, 0, 10_000, Some(50_000)), (0, 1, 49_000, Some(53_000))]);
+        assert_eq!(lines[0], line(10_000, "near cannot write to 1 of 3 partitions, for up to 40 s"));
     }
 
     #[test]

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use models::id::{ClusterId, ProcessId, TopicPartition};
+use models::id::{ClusterId, ProcessId};
 use models::time::Span;
-use replay::impact::{Impact, STALL};
+use replay::impact::{Impact, STALL, Stalled, by_producer};
 use replay::story::mirrors::LATE;
 use replay::story::phases::Phase;
 use replay::story::{about, grouped, many};
@@ -98,16 +98,9 @@ impl Effects<'_> {
                 format!("no producer was running for {}", outage(idle)),
             );
         }
-        let mut longest: BTreeMap<ProcessId, BTreeMap<TopicPartition, Span>> = BTreeMap::new();
-        for stall in &impact.write_stalls {
-            let known = longest.entry(stall.producer).or_default().entry(stall.partition).or_default();
-            *known = (*known).max(stall.duration());
-        }
         // Producers share a line if they lost equally many partitions, on the same side of the threshold.
         let mut alike: BTreeMap<(ClusterId, usize, bool), (Vec<ProcessId>, Span)> = BTreeMap::new();
-        for (producer, partitions) in longest {
-            let worst = partitions.values().copied().max().unwrap_or_default();
-            let count = partitions.values().filter(|stall| **stall * 2 >= worst).count();
+        for (producer, Stalled { partitions: count, longest: worst, .. }) in by_producer(&impact.write_stalls) {
             let cluster = self.deployment.process(producer).map(|process| process.cluster).unwrap_or_default();
             let (producers, most) = alike.entry((cluster, count, worst > LONGEST_PASSING_OUTAGE)).or_default();
             producers.push(producer);
