@@ -37,9 +37,9 @@ impl Samples {
         let mut kinds: BTreeMap<CauseId, (u64, &Reason, Instant, u64)> = BTreeMap::new();
         for (reason, (at, samples)) in &self.reasons {
             let (most, commonest, first, all) = kinds.entry(reason.id()).or_insert((0, reason, *at, 0));
-            (*first, *all) = ((*first).min(*at), *all + samples);
+            *all += samples;
             if samples > most {
-                (*most, *commonest) = (*samples, reason);
+                (*most, *commonest, *first) = (*samples, reason, *at);
             }
         }
         let mut main: Vec<_> = kinds.into_values().map(|(_, reason, at, samples)| (reason, at, samples)).collect();

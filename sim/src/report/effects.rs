@@ -98,18 +98,20 @@ impl Effects<'_> {
                 format!("no producer was running for {}", outage(idle)),
             );
         }
-        // Producers share a line if they lost equally many partitions, on the same side of the threshold.
-        let mut alike: BTreeMap<(ClusterId, usize, bool), (Vec<ProcessId>, Span)> = BTreeMap::new();
+        let longest = impact.worst_stall().map_or(Span::ZERO, |stall| stall.duration());
+        // Producers share a line if they lost equally many partitions, for a similar time and on the same side of the threshold.
+        let mut alike: BTreeMap<(ClusterId, usize, bool, bool), (Vec<ProcessId>, Span)> = BTreeMap::new();
         for (producer, Stalled { partitions: count, longest: worst, .. }) in by_producer(&impact.write_stalls) {
             let cluster = self.deployment.process(producer).map(|process| process.cluster).unwrap_or_default();
-            let (producers, most) = alike.entry((cluster, count, worst > LONGEST_PASSING_OUTAGE)).or_default();
+            let (producers, most) =
+                alike.entry((cluster, count, worst > LONGEST_PASSING_OUTAGE, worst * 2 >= longest)).or_default();
             producers.push(producer);
             *most = (*most).max(worst);
         }
         let mut alike: Vec<_> = alike.into_iter().collect();
         alike.sort_by_key(|(_, (_, most))| std::cmp::Reverse(*most));
         let first = self.all.len() - usize::from(idle > Span::ZERO);
-        for ((cluster, count, degrades), (producers, most)) in alike {
+        for ((cluster, count, degrades, _), (producers, most)) in alike {
             let all = self.scenario.seen_from(cluster).workload.all_partitions().count();
             let partitions = match (count >= all, all) {
                 (true, 1) => "the only partition".to_owned(),

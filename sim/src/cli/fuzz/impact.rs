@@ -16,7 +16,7 @@ use crate::report::verdict::rows;
 
 /// More causes than this are left to the JSON summary.
 const MOST_CAUSES: usize = 5;
-/// The recovery time of a run that did not recover.
+/// The recovery time of a run that did not recover, or stopped at a violation before it could.
 const NEVER: u64 = u64::MAX;
 
 /// A row of the table.
@@ -45,7 +45,7 @@ const METRICS: [Metric; 9] = [
 ];
 
 fn time(ns: u64) -> String {
-    if ns == NEVER { "never".to_owned() } else { about(Span::from_ns(ns)) }
+    if ns == NEVER { "not reached".to_owned() } else { about(Span::from_ns(ns)) }
 }
 
 /// The results of a campaign, with the gates applied.
