@@ -25,7 +25,7 @@ const ZONE_DELAY: Span = Span::from_ms(1);
 /// The site of brokers without a rack.
 const ONLY_SITE: &str = "site";
 /// The site of voters that only break ties. `sim audit` recommends host names with this word.
-const WITNESS: &str = "witness";
+pub(super) const WITNESS: &str = "witness";
 /// Longest name of a site or host in bytes. It leaves room for prefixes and suffixes within the 253 of a scenario.
 const MAX_NAME: usize = 200;
 

@@ -5,7 +5,7 @@ use models::kafka::config::{ConsumerConfig, OffsetReset};
 use models::time::Span;
 
 use super::ImportedCluster;
-use super::place::unused;
+use super::place::{WITNESS, unused};
 use crate::chaos::ChaosProfile;
 use crate::expect::{Bound, Expect, Gauge};
 use crate::monitoring::Monitoring;
@@ -24,7 +24,12 @@ impl ImportedCluster {
     pub fn scenario(&self, name: &str) -> Scenario {
         let mut topology = self.topology.clone();
         let mut hosts = Vec::new();
-        for site in self.topology.site_ids() {
+        // A site that only breaks ties runs no applications.
+        let has_broker =
+            |site| self.cluster.kafka.brokers.iter().any(|it| self.topology.hosts[usize::from(it.host.0)].site == site);
+        for site in
+            self.topology.site_ids().filter(|site| self.topology.site_name(*site) != WITNESS || has_broker(*site))
+        {
             // Host names are ASCII; site names need not be.
             let site_name = Some(topology.site_name(site)).filter(|name| name.is_ascii());
             let name = site_name.map_or_else(|| format!("app-{}", site.0 + 1), |name| format!("app-{name}"));

@@ -42,6 +42,8 @@ fn the_stretch_cluster_has_two_causes_and_meets_the_goal_after_the_recommended_e
         fs::write(path, lines.join("\n")).unwrap();
     }
     let after = json(folder.path(), &["--cluster", "stretch-cluster/*", "--check"]);
+    let isolated = after.iter().find(|line| line["failure"] == "witness isolated").expect("the witness has a site");
+    assert_eq!(isolated["status"], "pass", "no client runs there");
     assert_eq!(
         (&line(&after, "audit").unwrap()["goal_met"], line(&after, "recommendation")),
         (&Value::Bool(true), None)
