@@ -228,7 +228,7 @@ impl Jury {
         self.held_since.is_none() && now > deadline
     }
 
-    /// What liveness laws wait for now.
+    /// The conditions that liveness invariants are currently waiting for.
     pub fn waits(&mut self, now: Instant) -> Vec<Unmet> {
         self.judge.unmet(now)
     }

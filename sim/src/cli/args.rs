@@ -140,7 +140,7 @@ pub struct RunFlags {
     /// Another seed for the start-up: runs that share it begin alike, whatever `--seed` is.
     #[arg(long, value_name = "SEED")]
     pub start_up_seed: Option<u64>,
-    /// How to print.
+    /// Output format.
     #[command(flatten)]
     pub output: OutputFlags,
     /// Run it twice instead, compare event by event, and name the first difference. Exit status 3 if there is one.
@@ -178,7 +178,7 @@ impl RunFlags {
     }
 }
 
-/// How to print.
+/// Output format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Format {
     /// For people.

@@ -23,7 +23,7 @@ pub struct CutArgs {
     /// Affect only this site (data centre or availability zone); the others still reach each other.
     #[arg(long, value_name = "SITE", requires = "cut", help_heading = HEADING)]
     pub cut_site: Option<String>,
-    /// How `--cut-site` fails: it is partitioned (the default), it loses power, its outgoing packets are dropped, or its
+    /// Failure mode of `--cut-site`: it is partitioned (the default), it loses power, its outgoing packets are dropped, or its
     /// packets take 500 ms longer.
     #[arg(long, value_name = "KIND", requires = "cut_site", value_parser = kind(), help_heading = HEADING)]
     pub cut_kind: Option<SiteFailure>,

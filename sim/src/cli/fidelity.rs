@@ -34,7 +34,7 @@ pub struct FidelityArgs {
     /// CI, where a known gap is not to grow.
     #[arg(long, value_name = "PERCENT", value_parser = percent)]
     pub at_least: Option<u8>,
-    /// How to print.
+    /// Output format.
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub format: Format,
     /// Instead, print the scenario of this seed of each case, as a file for `sim run`.

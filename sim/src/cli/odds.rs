@@ -31,7 +31,7 @@ pub struct OddsArgs {
     /// Runs at a time; 0 is one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
-    /// How to print.
+    /// Output format.
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub format: Format,
 }

@@ -29,7 +29,7 @@ use crate::run::{Finished, Run};
 pub struct ReplayArgs {
     /// A file written by `--record`, or by a run that broke a law.
     pub file: PathBuf,
-    /// How to print.
+    /// Output format.
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub format: Format,
     /// Jump to this moment and print the state and what comes next; may be given several times. Times count from the end of

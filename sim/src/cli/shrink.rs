@@ -69,7 +69,7 @@ pub struct ShrinkArgs {
     /// Runs at a time; 0 is one per core. The result does not depend on it.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
-    /// How to print.
+    /// Output format.
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub format: Format,
     /// Changes to the scenario.

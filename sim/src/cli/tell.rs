@@ -23,7 +23,7 @@ use crate::run::{Finished, Run};
 /// What is printed of a run.
 #[derive(Clone, Debug, Args)]
 pub struct OutputFlags {
-    /// How to print.
+    /// Output format.
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub format: Format,
     /// With `--format json`: leave the observations out, hundreds of megabytes, and print what they came to.

@@ -118,7 +118,7 @@ impl Bench {
         self.is_settled
     }
 
-    /// What liveness laws wait for now.
+    /// The conditions that liveness invariants are currently waiting for.
     pub fn waits(&mut self) -> Vec<Unmet> {
         self.jury.waits(self.now)
     }

@@ -30,7 +30,7 @@ use crate::run::Finished;
 pub struct JudgeArgs {
     /// The history that observers of real hosts wrote; `-` for standard input.
     pub history: PathBuf,
-    /// How to print.
+    /// Output format.
     #[command(flatten)]
     pub output: OutputFlags,
 }

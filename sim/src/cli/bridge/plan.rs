@@ -25,7 +25,7 @@ pub struct PlanCommand {
     /// Write the scripts into this folder, as `HOST.sh`; a workflow of Chaos Mesh as `workflow.yaml`.
     #[arg(long, short, visible_alias = "output", value_name = "DIR")]
     pub out: Option<PathBuf>,
-    /// How to print.
+    /// Output format.
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub format: Format,
 }

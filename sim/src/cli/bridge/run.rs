@@ -49,7 +49,7 @@ pub struct RunCommand {
     /// Put an observed run beside simulated ones of the same scenario: seeds `A..B`, B excluded.
     #[arg(long, value_name = "SEEDS", value_parser = seeds)]
     pub compare: Option<(u64, u64)>,
-    /// How to print.
+    /// Output format.
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub format: Format,
 }
