@@ -2,7 +2,6 @@
 
 use models::time::Span;
 use scenarios::Scenario;
-
 use sim::report::figures::{Figures, Summary};
 use sim::report::names::Names;
 use sim::report::timeline::Timeline;

@@ -1,22 +1,9 @@
-//! What happened: the record of a run, its file, and the check that a run repeats it.
+//! Replay files, shrinking, and the analysis of a run's observations.
 //!
-//! **Promised.** A record holds the whole argument of a run (scenario, seed, expanded schedule) and the run's fingerprint at
-//! checkpoints. The same build repeats the run event by event, on every platform; [`player`] verifies each checkpoint and
-//! names the first stretch of time in which a run differs.
-//!
-//! **Not promised.** Another build may order events differently: a change of a model is a change of the run. The record opens
-//! all the same, and names its build, so that a difference can be told from a defect.
-//!
-//! This crate never sees the engine. It asks for a [`subject::Subject`], something that can run a scenario.
+//! This crate re-exports `faultline-record` and `faultline-analysis` under stable paths, and with the default feature
+//! `bridge` also `faultline-bridge`.
 
-pub mod base;
-pub mod bridge;
-pub mod file;
-mod format3;
-pub mod impact;
-pub mod player;
-pub mod record;
-pub mod shrink;
-pub mod story;
-pub mod subject;
-pub mod verdict;
+pub use faultline_analysis::*;
+#[cfg(feature = "bridge")]
+pub use faultline_bridge as bridge;
+pub use faultline_record::*;

@@ -1,57 +1,32 @@
 //! Faultline: a deterministic network-partition simulator for Kafka.
 //!
-//! To test your own cluster, take this crate as `faultline` and begin with [`check()`]. `docs/library.md` tells more.
+//! To test your own cluster, depend on this crate as `faultline` and start with [`check()`].
 //!
 //! ```toml
 //! [dev-dependencies]
-//! faultline = { package = "sim", git = "..." }
+//! faultline = { package = "sim", git = "...", default-features = false }
 //! ```
 //!
-//! To read the source, begin with [`kernel`]: events in total order, processes, effects. Then [`net`], what happens to a message on
-//! its way; [`run`], one run from the first event to the verdict; and `cli`, which is there with the feature of that name.
-//!
-//! Absent by design: protocol logic. What a broker or a ZooKeeper server does stands in `models`.
+//! Without default features the crate builds no command line, importer or bridge. The features `import`, `bridge` and
+//! `cli` add them. `ARCHITECTURE.md` describes the crates that this one re-exports.
 
-pub mod audit;
-pub mod check;
+pub use faultline_analysis::verdict::expectations::Met;
+pub use faultline_analysis::verdict::losses::Lost;
+pub use faultline_analysis::verdict::{judge, recovery};
+#[cfg(feature = "bridge")]
+pub use faultline_bridge as bridge;
+pub use faultline_campaigns::check::{Check, CheckError, Failure, check};
+pub use faultline_campaigns::{audit, check, compare, fuzz};
 #[cfg(feature = "cli")]
-pub mod cli;
-pub mod clock;
-pub mod compare;
-mod deploy;
-pub mod disk;
-pub mod dr;
-pub mod fidelity;
-pub mod fuzz;
-pub mod guard;
-mod inject;
-pub mod interval;
-pub mod kernel;
-mod member;
-mod monitor;
-pub mod net;
-pub mod page;
-pub mod plan;
-pub mod report;
-pub mod run;
-#[cfg(feature = "cli")]
-mod same_cause;
-pub mod travel;
-
-use replay::base;
-
-pub use check::{Check, CheckError, Failure, check};
-pub use models::time::Span;
-pub use replay::verdict::expectations::Met;
-pub use replay::verdict::losses::Lost;
-pub use replay::verdict::{judge, recovery};
-pub use scenarios::build::{self, at, cut, fault, kill, lasting, pause, power_loss};
-pub use scenarios::{Scenario, Seeds};
-
-/// The version of this build with the commit that it was made from, such as `0.1.0 (35fe9e5)`.
-pub const VERSION: &str = env!("FAULTLINE_VERSION");
-
-/// What replay files call this build: another one may run a seed differently.
-pub fn build_identity() -> String {
-    format!("faultline {VERSION}")
-}
+pub use faultline_cli as cli;
+pub use faultline_engine::{clock, disk, kernel, net};
+#[cfg(feature = "import")]
+pub use faultline_experiments as experiments;
+#[cfg(feature = "import")]
+pub use faultline_import as import;
+pub use faultline_report::{VERSION, build_identity, interval, page, plan, report, travel};
+pub use faultline_run::{guard, run};
+pub use faultline_scenario::build::{self, at, cut, fault, kill, lasting, pause, power_loss};
+pub use faultline_scenario::{Scenario, Seeds};
+pub use faultline_studies::{dr, fidelity};
+pub use faultline_types::time::Span;

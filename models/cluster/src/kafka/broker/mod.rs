@@ -1,0 +1,410 @@
+//! The broker process. It hands inputs to the parts that they belong to.
+//!
+//! How it belongs to its cluster, by ZooKeeper or otherwise, is a matter of its [`mode`] alone; [`parts`] is its life in either of them.
+//! [`requests`] answers on accepted connections; [`conversations`] are what it asks the controller itself.
+
+mod connections;
+mod conversations;
+mod handlers;
+mod leader_hints;
+mod metrics;
+pub(crate) mod mode;
+mod parts;
+mod producer_ids;
+mod requests;
+#[cfg(test)]
+mod tests;
+mod to_controller;
+
+use std::hash::Hash;
+use std::sync::Arc;
+
+use faultline_types::defect::{Defect, Defects};
+use faultline_types::fingerprint::Fingerprint;
+use faultline_types::id::{Address, BrokerId, ConnId};
+use faultline_types::process::{Input, Loss, Process};
+use faultline_types::random::Random;
+use faultline_types::time::Span;
+
+use self::handlers::Handlers;
+use self::mode::{Closing, Heard, Mode};
+use self::parts::{Parts, Phase};
+use self::producer_ids::ProducerIdManager;
+use self::to_controller::ToController;
+use super::answers::Settled;
+use super::channel::{ChannelId, ChannelTimer, ConnInput};
+use super::config::BrokerConfig;
+use super::group::{GroupCoordinator, Host};
+use super::kraft::raft::RaftSpec;
+use super::metrics::Metrics;
+use super::protocol::{AlterPartitionRequest, Body, Frame, Origin};
+use super::release::KafkaRelease;
+use super::timer_phase::TimerPhase;
+use super::{Addresses, Racks, Timer as KafkaTimer};
+use crate::world::{Ctx, In, Message, Timer};
+
+faultline_types::numbered! {
+    /// What its timers carry.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+    pub enum BrokerTimer {
+        /// Of [`crate::kafka::zk_client::KafkaZkClient`]: a registration looks again.
+        RetryRegistration = 0,
+        /// The ZooKeeper client reports AuthFailed although its session is alive (SASL fails late).
+        ZkAuthFailed = 1,
+        /// `scheduleReinitialize`.
+        ZkReinitialize = 2,
+        /// Start-up waited `zookeeper.connection.timeout.ms` for a session.
+        ZkConnectDeadline = 3,
+        /// A broker-to-controller channel looks again for a controller.
+        ControllerLookup(u8) = 4,
+        /// The pause between two attempts at controlled shutdown is over.
+        ControlledShutdownRetry = 5,
+        /// The pause after a refused AlterPartition is over.
+        IsrRetry = 6,
+        /// Of [`crate::kafka::group::GroupCoordinator`]: some deadline of a group has come.
+        GroupExpiry = 7,
+        /// `isr-change-propagation`, before protocol 2.7: are ISR changes to be told to the controller?
+        IsrChangePropagation = 8,
+        /// A created topic has no leader yet and its client waits no longer; the number of the request.
+        CreateTopicsTimeout(u32) = 9,
+        /// A single extra ZooKeeper ping, which gives the regular ones a random phase.
+        ZkPing = 10,
+    }
+}
+
+/// What a broker is made of.
+#[derive(Clone, Debug, Hash)]
+pub struct BrokerSpec {
+    /// `server.properties`.
+    pub config: Arc<BrokerConfig>,
+    /// `zookeeper.connect`.
+    pub zookeeper: Arc<[Address]>,
+    /// Where each broker listens, this one included.
+    pub addresses: Addresses,
+    /// Where each broker stands. Real brokers learn it from UpdateMetadata.
+    pub racks: Racks,
+    /// Which defects it has.
+    pub defects: Defects,
+    /// Which release it is, where the protocol alone does not decide what it does.
+    pub release: Option<KafkaRelease>,
+    /// How it reads the metadata log, in KRaft mode; then there is no ZooKeeper.
+    pub quorum: Option<Arc<RaftSpec>>,
+}
+
+impl BrokerSpec {
+    fn id(&self) -> BrokerId {
+        BrokerId(self.config.broker_id)
+    }
+}
+
+/// A broker.
+#[derive(Clone, Debug, Hash)]
+pub struct Broker {
+    parts: Parts,
+    mode: Mode,
+    groups: GroupCoordinator,
+    handlers: Handlers,
+    alter_partition: ToController,
+    /// The AlterPartition request that is under way.
+    isr_changes: Option<Arc<AlterPartitionRequest>>,
+    allocate_ids: ToController,
+    producer_ids: ProducerIdManager,
+    metrics: Metrics,
+    /// BrokerState as last reported.
+    state: u64,
+    /// Whether refusals name the current leader (KIP-951).
+    leader_hints: bool,
+}
+
+impl Broker {
+    /// Damages the index files of all its logs. Its next start finds out, and reads every log to build them anew.
+    pub fn damage_indexes(&mut self) {
+        self.parts.replicas.damage_indexes();
+    }
+
+    /// Returns whether a log directory has failed since its start.
+    pub fn has_offline_log_dir(&self) -> bool {
+        self.parts.replicas.offline_dirs().next().is_some()
+    }
+
+    /// A broker that has never run.
+    pub fn new(spec: BrokerSpec) -> Self {
+        let (_, defects) = spec.config.rules(spec.defects);
+        let spec = BrokerSpec { defects, ..spec };
+        let config = &spec.config;
+        let request_timeout = Span::from_ms(config.request_timeout_ms.into());
+        let rules = spec.quorum.as_ref().map(|quorum| quorum.rules);
+        let groups = GroupCoordinator::new(Arc::clone(config), defects);
+        Self {
+            mode: Mode::new(&spec),
+            groups: if rules.is_some_and(|rules| rules.coordinator_runtime) { groups.with_runtime() } else { groups },
+            leader_hints: rules
+                .map_or(spec.release.is_some_and(|release| release.has("3.7.0")), |rules| rules.leader_hints),
+            handlers: Handlers::default(),
+            alter_partition: ToController::new(ALTER_PARTITION, config, None),
+            isr_changes: None,
+            allocate_ids: ToController::new(ALLOCATE_PRODUCER_IDS, config, Some(request_timeout)),
+            producer_ids: ProducerIdManager::default(),
+            metrics: Metrics::default(),
+            state: 0,
+            parts: Parts::new(spec),
+        }
+    }
+
+    /// Starts the periodic timers of its first incarnation at random points of their periods, as if it had been running
+    /// for a long time.
+    #[must_use]
+    pub fn with_random_timer_phase(mut self) -> Self {
+        self.parts.timer_phase = TimerPhase::Random;
+        self.parts.replicas.set_timer_phase(TimerPhase::Random);
+        self
+    }
+
+    fn dispatch(&mut self, input: In, ctx: &mut Ctx<'_>) {
+        let Self { parts, mode, .. } = self;
+        match input {
+            Input::Message { conn, message: Message::Kafka(frame) } => self.on_frame(ctx, conn, frame),
+            Input::Message { conn, message } => mode.on_message(ctx, parts, conn, message),
+            Input::Timer { timer, .. } => self.on_timer(ctx, timer),
+            Input::Disk { token, result } => {
+                if !mode.on_disk(ctx, token, result) {
+                    parts.replicas.on_disk(ctx, &parts.cache, token, result);
+                }
+            }
+            Input::Accepted { conn, .. } if parts.phase.is_stopping() => ctx.close(conn),
+            Input::Accepted { conn, .. } => parts.connections.accept(conn),
+            Input::Opened { conn } => self.on_conn(ctx, ConnInput::Opened(conn)),
+            Input::Closed { conn, .. } if parts.connections.remove(conn) => parts.replicas.on_client_closed(ctx, conn),
+            Input::Closed { conn, reason } => self.on_conn(ctx, ConnInput::Closed(conn, reason)),
+            Input::Start => {
+                parts.phase = Phase::Starting;
+                mode.start(ctx, parts);
+            }
+            Input::Terminate => self.terminate(ctx),
+            // Nobody speaks in datagrams with a broker.
+            Input::Datagram { .. } => {}
+        }
+    }
+
+    /// SIGTERM. A second one changes nothing.
+    fn terminate(&mut self, ctx: &mut Ctx<'_>) {
+        let Self { parts, mode, .. } = self;
+        match parts.phase {
+            Phase::Running => {
+                if parts.begin_shutdown(ctx) {
+                    mode.leave(ctx, parts);
+                }
+            }
+            Phase::Leaving | Phase::Stopping(_) => {}
+            // `shutdown` throws while the server starts, and the shutdown hook halts the JVM.
+            Phase::Down | Phase::Starting | Phase::Recovering | Phase::Registering => {
+                ctx.exit("terminated during start-up");
+            }
+        }
+    }
+
+    fn on_frame(&mut self, ctx: &mut Ctx<'_>, conn: ConnId, frame: Frame) {
+        match frame.body {
+            // Its connection is closed already.
+            Body::Request(_) if self.parts.phase.is_stopping() => {}
+            Body::Request(_) if self.is_misrouted(&frame) => {
+                ctx.close(conn);
+                if self.parts.connections.remove(conn) {
+                    self.parts.replicas.on_client_closed(ctx, conn);
+                }
+            }
+            Body::Request(request) => {
+                let origin = Origin { conn, correlation: frame.correlation };
+                if let Some(request) = self.parts.connections.arrived(origin, request) {
+                    self.serve(ctx, origin, request);
+                }
+            }
+            Body::Response(_) => self.on_conn(ctx, ConnInput::Frame(conn, frame)),
+        }
+    }
+
+    /// Whether the dialler believes that it speaks with another broker.
+    ///
+    /// `Defect::MisroutedConnection`: nobody says whom it means, and requests are served as far as this broker can.
+    fn is_misrouted(&self, frame: &Frame) -> bool {
+        let spec = &self.parts.spec;
+        !spec.defects.has(Defect::MisroutedConnection) && frame.meant_for.is_some_and(|broker| broker != spec.id())
+    }
+
+    /// Something happened on a connection that this broker dialled. While it stops only its mode still speaks with anybody.
+    fn on_conn(&mut self, ctx: &mut Ctx<'_>, input: ConnInput) {
+        let Self { parts, mode, .. } = self;
+        if parts.phase.is_stopping() {
+            return mode.on_conn(ctx, parts, input);
+        }
+        let Some(input) = parts.replicas.on_conn(ctx, &parts.cache, input) else { return };
+        if let Some(input) = self.on_conversation(ctx, input) {
+            self.mode.on_conn(ctx, &mut self.parts, input);
+        }
+    }
+
+    fn on_timer(&mut self, ctx: &mut Ctx<'_>, timer: Timer) {
+        let Self { parts, mode, .. } = self;
+        match timer {
+            Timer::Kafka(timer) if !parts.phase.is_stopping() => match timer {
+                KafkaTimer::Replica(timer) => parts.replicas.on_timer(ctx, &parts.cache, timer),
+                KafkaTimer::Channel(timer) => self.on_channel_timer(ctx, timer),
+                KafkaTimer::Broker(timer) => self.on_broker_timer(ctx, timer),
+                KafkaTimer::Controller(_) | KafkaTimer::Client(_) | KafkaTimer::Kraft(_) => {
+                    mode.on_timer(ctx, parts, Timer::Kafka(timer));
+                }
+            },
+            timer => mode.on_timer(ctx, parts, timer),
+        }
+    }
+
+    fn on_channel_timer(&mut self, ctx: &mut Ctx<'_>, timer: ChannelTimer) {
+        let Self { parts, mode, .. } = self;
+        match timer.channel {
+            ChannelId::Fetcher(..) => parts.replicas.on_channel_timer(ctx, &parts.cache, timer),
+            ChannelId::ToController(ALTER_PARTITION) => {
+                self.alter_partition.on_channel_timer(ctx, timer.kind);
+                self.after_alter_partition(ctx, None);
+            }
+            ChannelId::ToController(ALLOCATE_PRODUCER_IDS) => {
+                self.allocate_ids.on_channel_timer(ctx, timer.kind);
+                self.after_allocate_ids(ctx, None);
+            }
+            _ => mode.on_timer(ctx, parts, Timer::Kafka(KafkaTimer::Channel(timer))),
+        }
+    }
+
+    fn on_broker_timer(&mut self, ctx: &mut Ctx<'_>, timer: BrokerTimer) {
+        match timer {
+            BrokerTimer::ControllerLookup(ALTER_PARTITION) => {
+                self.alter_partition.on_lookup_timer();
+                self.after_alter_partition(ctx, None);
+            }
+            BrokerTimer::ControllerLookup(ALLOCATE_PRODUCER_IDS) => {
+                self.allocate_ids.on_lookup_timer();
+                self.after_allocate_ids(ctx, None);
+            }
+            BrokerTimer::IsrRetry => self.parts.replicas.retry_isr_changes(),
+            BrokerTimer::GroupExpiry => {
+                let Self { groups, parts, .. } = self;
+                groups.on_timer(&mut Host { ctx, replicas: &mut parts.replicas, cache: &parts.cache });
+            }
+            timer => self.mode.on_timer(ctx, &mut self.parts, Timer::Kafka(KafkaTimer::Broker(timer))),
+        }
+    }
+
+    /// Acts on what the mode has heard. Returns whether it had heard anything.
+    fn hear(&mut self, ctx: &mut Ctx<'_>) -> bool {
+        let mut any = false;
+        while let Some(heard) = self.mode.hear(ctx, &mut self.parts) {
+            any = true;
+            if heard == Heard::Unlocked {
+                self.serve_blocked(ctx);
+            }
+        }
+        any
+    }
+
+    /// Registers once all logs are loaded.
+    fn after_recovery(&mut self, ctx: &mut Ctx<'_>) {
+        let Self { parts, mode, .. } = self;
+        if parts.phase == Phase::Recovering && parts.replicas.is_loaded() {
+            parts.phase = Phase::Registering;
+            mode.register(ctx, parts);
+        }
+    }
+
+    /// Tells the group coordinator what became of its partitions and appends.
+    fn run_coordinator(&mut self, ctx: &mut Ctx<'_>) {
+        let Self { groups, parts, .. } = self;
+        while parts.replicas.has_coordinator_events() {
+            for event in parts.replicas.take_coordinator_events() {
+                groups.on_event(&mut Host { ctx, replicas: &mut parts.replicas, cache: &parts.cache }, event);
+            }
+        }
+    }
+
+    /// Serves what waited behind requests that are settled now. Returns whether it served any.
+    fn serve_waiting(&mut self, ctx: &mut Ctx<'_>) -> bool {
+        let mut served = false;
+        while let Some(settled) = self.parts.replicas.answers().next_settled() {
+            match settled {
+                Settled::Answered(origin) => {
+                    if let Some((origin, request)) = self.parts.connections.answered(origin) {
+                        self.serve(ctx, origin, request);
+                        served = true;
+                    }
+                }
+                Settled::HungUp(conn) => {
+                    self.parts.connections.remove(conn);
+                }
+            }
+        }
+        served
+    }
+
+    /// Does the next step of the end if the one before is done. Returns whether it did.
+    fn go_on_stopping(&mut self, ctx: &mut Ctx<'_>) -> bool {
+        let Self { parts, mode, .. } = self;
+        let Phase::Stopping(reason) = parts.phase else { return false };
+        if !parts.replicas.is_closed() {
+            return false;
+        }
+        match mode.close(ctx, parts) {
+            Closing::Waits => false,
+            Closing::Goes => true,
+            Closing::Done => {
+                ctx.exit(reason);
+                false
+            }
+        }
+    }
+}
+
+impl Process for Broker {
+    type Message = Message;
+    type Timer = Timer;
+
+    fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
+        self.dispatch(input, ctx);
+        loop {
+            let mut more = self.hear(ctx);
+            if self.parts.replicas.handle_log_dir_failures(ctx) && self.parts.phase.is_running() {
+                self.mode.log_dir_failed(ctx, &mut self.parts);
+            }
+            self.after_recovery(ctx);
+            self.mode.go_on(ctx, &mut self.parts);
+            self.propagate_isr_changes(ctx);
+            self.run_coordinator(ctx);
+            more |= self.serve_waiting(ctx);
+            more |= self.go_on_stopping(ctx);
+            if !more {
+                break;
+            }
+        }
+        if self.leader_hints {
+            self.parts.add_leader_hints(ctx);
+        }
+        self.report_metrics(ctx);
+    }
+
+    fn crash(&mut self, loss: Loss, random: &mut Random) -> bool {
+        let fresh = Self::new(self.parts.spec.clone());
+        let Self { parts: old, mode, .. } = std::mem::replace(self, fresh);
+        if loss != Loss::Disk {
+            self.parts.meta = old.meta;
+        }
+        self.parts.replicas = old.replicas;
+        let lost = self.mode.inherit(mode, loss, random);
+        self.parts.replicas.crash(loss, random) || lost
+    }
+
+    fn fold_state(&self, into: &mut Fingerprint) {
+        self.hash(into);
+    }
+}
+
+/// Number of the channel for AlterPartition.
+const ALTER_PARTITION: u8 = 0;
+/// Number of the channel for AllocateProducerIds.
+const ALLOCATE_PRODUCER_IDS: u8 = 1;

@@ -1,0 +1,234 @@
+//! `BrokerLifecycleManager`: a broker registers with the controller, tells it every few seconds that it lives, and asks to be let go.
+//! Over which connection that is said is its owner's matter.
+
+use std::sync::Arc;
+
+use faultline_types::id::{BrokerId, TimerId, TopicPartition};
+use faultline_types::time::Span;
+
+use crate::kafka::Timer as KafkaTimer;
+use crate::kafka::kraft::KraftTimer;
+use crate::kafka::kraft::config::{QuorumConfig, ms};
+use crate::kafka::kraft::messages::{BrokerHeartbeat, BrokerRegistration, HeartbeatAnswer};
+use crate::kafka::protocol::{Request, Response};
+use crate::kafka::timer_phase::TimerPhase;
+use crate::world::{Ctx, Timer};
+
+/// `BrokerState`, as far as the controller decides about it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+enum State {
+    /// Until it knows its own registration.
+    Starting,
+    /// It is fenced until it is ready, and the controller agrees.
+    Recovery,
+    Running,
+    /// Whether the controller has answered since it wants to leave.
+    Leaving {
+        heard: bool,
+    },
+}
+
+/// What an answer has brought about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Milestone {
+    /// The broker knows all that was there when it registered.
+    CaughtUp,
+    /// It may serve.
+    Unfenced,
+    /// It may stop.
+    Released,
+}
+
+/// See the module.
+#[derive(Clone, Debug, Hash)]
+pub(super) struct Lifecycle {
+    me: BrokerId,
+    config: Arc<QuorumConfig>,
+    /// `Rules::steady_heartbeats`.
+    is_steady: bool,
+    state: State,
+    incarnation: u64,
+    clean_since: Option<i64>,
+    /// -1 before the first registration.
+    broker_epoch: i64,
+    /// Whether its replicas are loaded.
+    ready: bool,
+    failures: u32,
+    under_way: bool,
+    /// What came up while a request was under way follows it at once.
+    at_once: bool,
+    timer: Option<TimerId>,
+}
+
+impl Lifecycle {
+    pub(super) fn new(me: BrokerId, config: Arc<QuorumConfig>, is_steady: bool) -> Self {
+        Self {
+            me,
+            config,
+            is_steady,
+            state: State::Starting,
+            incarnation: 0,
+            clean_since: None,
+            broker_epoch: NO_EPOCH,
+            ready: false,
+            failures: 0,
+            under_way: false,
+            at_once: false,
+            timer: None,
+        }
+    }
+
+    /// The process starts. `clean_since`: the epoch of its last life, if that ended cleanly.
+    pub(super) fn start(&mut self, ctx: &mut Ctx<'_>, clean_since: Option<i64>) {
+        (self.incarnation, self.clean_since) = (ctx.random.word(), clean_since);
+        set_timer(ctx, ms(self.config.initial_registration_timeout_ms), KraftTimer::RegistrationDeadline);
+        self.schedule(ctx, Span::ZERO);
+    }
+
+    pub(super) fn broker_epoch(&self) -> i64 {
+        self.broker_epoch
+    }
+
+    /// Whether it has registered in this life.
+    pub(super) fn is_registered(&self) -> bool {
+        self.broker_epoch != NO_EPOCH
+    }
+
+    /// Whether a request is under way.
+    pub(super) fn is_waiting(&self) -> bool {
+        self.under_way
+    }
+
+    /// `setReadyToUnfence`.
+    pub(super) fn set_ready(&mut self, ctx: &mut Ctx<'_>) {
+        self.ready = true;
+        self.schedule(ctx, Span::ZERO);
+    }
+
+    /// `scheduleNextCommunicationImmediately`.
+    pub(super) fn heartbeat_now(&mut self, ctx: &mut Ctx<'_>) {
+        self.schedule(ctx, Span::ZERO);
+    }
+
+    /// Moves the next heartbeat to a random point of the interval, if the phase is random.
+    pub(super) fn shift_heartbeats(&mut self, ctx: &mut Ctx<'_>, phase: TimerPhase) {
+        if let Some(offset) = phase.offset(ctx, self.interval()) {
+            self.schedule(ctx, offset);
+        }
+    }
+
+    /// `beginControlledShutdown`.
+    pub(super) fn leave(&mut self, ctx: &mut Ctx<'_>) {
+        self.state = State::Leaving { heard: false };
+        self.schedule(ctx, Span::ZERO);
+    }
+
+    /// The process stops: nothing more is said.
+    pub(super) fn stop(&mut self, ctx: &mut Ctx<'_>) {
+        if let Some(timer) = self.timer.take() {
+            ctx.cancel(timer);
+        }
+    }
+
+    /// It is time for the next request, unless one is under way. `metadata_offset` is the last one that is applied.
+    pub(super) fn on_timer(
+        &mut self,
+        metadata_offset: i64,
+        offline_replicas: impl FnOnce() -> Vec<TopicPartition>,
+    ) -> Option<Request> {
+        self.timer = None;
+        if self.under_way {
+            self.at_once = true;
+            return None;
+        }
+        self.under_way = true;
+        let Self { me: broker, incarnation, clean_since, broker_epoch, .. } = *self;
+        Some(if self.is_registered() {
+            Request::BrokerHeartbeat(BrokerHeartbeat {
+                broker,
+                broker_epoch,
+                metadata_offset,
+                offline_replicas: offline_replicas(),
+                want_fence: !self.ready,
+                want_shut_down: matches!(self.state, State::Leaving { .. }),
+            })
+        } else {
+            Request::BrokerRegistration(BrokerRegistration { broker, incarnation, clean_since })
+        })
+    }
+
+    /// The answer, or nothing if there was none in time.
+    pub(super) fn on_answer(&mut self, ctx: &mut Ctx<'_>, response: Option<Response>) -> Option<Milestone> {
+        self.under_way = false;
+        match response {
+            Some(Response::BrokerRegistration(Ok(broker_epoch))) => {
+                (self.broker_epoch, self.failures) = (broker_epoch, 0);
+                self.schedule(ctx, Span::ZERO);
+                None
+            }
+            Some(Response::BrokerHeartbeat(Ok(answer))) => {
+                self.failures = 0;
+                self.on_heartbeat(ctx, answer)
+            }
+            _ if self.is_steady => {
+                self.at_once = false;
+                self.schedule(ctx, self.interval());
+                None
+            }
+            _ => {
+                // `resendExponentialBackoff`.
+                let pause = (RESEND_PAUSE * (1u64 << self.failures.min(20))).min(self.config.session_timeout());
+                self.failures += 1;
+                self.at_once = false;
+                let share = ctx.random.within(98, 102);
+                self.schedule(ctx, pause.scaled(share, 100));
+                None
+            }
+        }
+    }
+
+    fn on_heartbeat(&mut self, ctx: &mut Ctx<'_>, answer: HeartbeatAnswer) -> Option<Milestone> {
+        let interval = self.interval();
+        let (next, milestone) = match self.state {
+            State::Starting if answer.is_caught_up => {
+                self.state = State::Recovery;
+                (STARTING_PAUSE, Some(Milestone::CaughtUp))
+            }
+            State::Starting => (STARTING_PAUSE, None),
+            State::Recovery if !answer.is_fenced => {
+                self.state = State::Running;
+                (interval, Some(Milestone::Unfenced))
+            }
+            State::Leaving { .. } if answer.should_shut_down => return Some(Milestone::Released),
+            State::Leaving { heard } => {
+                self.state = State::Leaving { heard: true };
+                (if heard { interval } else { LEAVING_PAUSE }, None)
+            }
+            State::Recovery | State::Running => (interval, None),
+        };
+        self.schedule(ctx, next);
+        milestone
+    }
+
+    fn interval(&self) -> Span {
+        ms(self.config.heartbeat_interval_ms)
+    }
+
+    fn schedule(&mut self, ctx: &mut Ctx<'_>, after: Span) {
+        self.stop(ctx);
+        let after = if std::mem::take(&mut self.at_once) { Span::ZERO } else { after };
+        self.timer = Some(set_timer(ctx, after, KraftTimer::Heartbeat));
+    }
+}
+
+pub(super) fn set_timer(ctx: &mut Ctx<'_>, after: Span, timer: KraftTimer) -> TimerId {
+    ctx.set_timer(after, Timer::Kafka(KafkaTimer::Kraft(timer)))
+}
+
+const NO_EPOCH: i64 = -1;
+/// First pause after a failure.
+const RESEND_PAUSE: Span = Span::from_ms(100);
+/// Between heartbeats of a broker that catches up.
+const STARTING_PAUSE: Span = Span::from_ms(10);
+/// Before the second heartbeat of one that leaves.
+const LEAVING_PAUSE: Span = Span::from_ms(50);

@@ -1,0 +1,79 @@
+//! Failed log directories in KRaft mode (KIP-858): heartbeats report them until the broker restarts.
+//!
+//! Kafka tells the controller each replica's directory in advance (AssignReplicasToDirs) and later only names the failed
+//! directory. Here the heartbeat names the replicas, which differs only for a replica created within the last 500 ms.
+
+use std::collections::BTreeSet;
+
+use faultline_types::id::TopicPartition;
+use faultline_types::time::Span;
+
+use super::lifecycle::set_timer;
+use crate::kafka::broker::mode::Parts;
+use crate::kafka::kraft::KraftTimer;
+use crate::kafka::kraft::raft::RaftSpec;
+use crate::world::Ctx;
+
+/// Exit reason of a broker whose metadata log cannot be written.
+const METADATA_DIR_FAILED: &str = "the metadata log directory has failed";
+
+/// Halts the broker if the directory of its metadata log fails (`ReplicaManager.handleLogDirFailure`, and the fault handler
+/// of the Raft client). Returns whether it did.
+pub(super) fn halt_without_metadata_dir(ctx: &mut Ctx<'_>, parts: &Parts) -> bool {
+    let has_failed = parts.spec.config.metadata_dir().is_some_and(|dir| ctx.check_dir(dir).is_err());
+    if has_failed {
+        ctx.exit(METADATA_DIR_FAILED);
+    }
+    has_failed
+}
+
+/// Progress of reporting failed directories to the controller (`BrokerLifecycleManager.offlineDirs`).
+#[derive(Clone, Debug, Hash)]
+pub(super) struct FailedDirs {
+    is_reporting: bool,
+    /// Time allowed for a report; `None` in releases without a limit.
+    timeout: Option<Span>,
+    /// Directories that a heartbeat has named.
+    sent: BTreeSet<u8>,
+    /// Directories that the controller has acknowledged.
+    acknowledged: BTreeSet<u8>,
+}
+
+impl FailedDirs {
+    pub(super) fn new(raft: &RaftSpec) -> Self {
+        Self {
+            is_reporting: raft.rules.fails_over_log_dirs,
+            timeout: raft.rules.log_dir_failure_deadline.then(|| raft.config.log_dir_failure_timeout()),
+            sent: BTreeSet::new(),
+            acknowledged: BTreeSet::new(),
+        }
+    }
+
+    /// Starts the deadline of each unreported directory. Returns whether a heartbeat is to be sent at once.
+    pub(super) fn on_failure(&self, ctx: &mut Ctx<'_>, parts: &Parts) -> bool {
+        if let Some(timeout) = self.timeout {
+            for dir in parts.replicas.offline_dirs().filter(|dir| !self.is_acknowledged(*dir)) {
+                set_timer(ctx, timeout, KraftTimer::LogDirDeadline(dir));
+            }
+        }
+        self.is_reporting
+    }
+
+    /// Returns the offline replicas for the heartbeat that is about to be sent.
+    pub(super) fn report(&mut self, parts: &Parts) -> Vec<TopicPartition> {
+        if !self.is_reporting {
+            return Vec::new();
+        }
+        self.sent.extend(parts.replicas.offline_dirs());
+        parts.replicas.offline_replicas()
+    }
+
+    /// Records that the controller has answered the last heartbeat.
+    pub(super) fn on_acknowledged(&mut self) {
+        self.acknowledged.extend(&self.sent);
+    }
+
+    pub(super) fn is_acknowledged(&self, dir: u8) -> bool {
+        self.acknowledged.contains(&dir)
+    }
+}

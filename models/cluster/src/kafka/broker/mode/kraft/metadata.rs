@@ -1,0 +1,113 @@
+//! What a broker has read of the metadata log, and what of it is news to its parts (`MetadataLoader`, `BrokerMetadataPublisher`).
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use faultline_types::id::{BrokerId, TopicPartition};
+
+use crate::kafka::broker::mode::Parts;
+use crate::kafka::kraft::image::{Image, PartitionImage};
+use crate::kafka::kraft::records::{Batch, Record};
+use crate::kafka::kraft::snapshot::Snapshot;
+use crate::kafka::protocol::{LeaderAndIsrRequest, PartitionLeadership, UpdateMetadataRequest};
+use crate::world::Ctx;
+
+/// See the module.
+#[derive(Clone, Debug, Hash)]
+pub(super) struct Metadata {
+    image: Image,
+    /// The last offset that it holds; -1 for none.
+    offset: i64,
+    changed: BTreeSet<TopicPartition>,
+    brokers_changed: bool,
+}
+
+/// Who says so, as the parts want to know it.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Stamp {
+    pub(super) controller_epoch: i32,
+    pub(super) broker_epoch: i64,
+}
+
+impl Metadata {
+    pub(super) fn new() -> Self {
+        Self { image: Image::default(), offset: -1, changed: BTreeSet::new(), brokers_changed: false }
+    }
+
+    pub(super) fn offset(&self) -> i64 {
+        self.offset
+    }
+
+    pub(super) fn has_news(&self) -> bool {
+        self.brokers_changed || !self.changed.is_empty()
+    }
+
+    /// Takes committed records.
+    pub(super) fn apply(&mut self, batch: &Batch) {
+        for (record, offset) in batch.records.iter().zip(batch.base_offset..) {
+            self.image.replay(record, offset);
+            match record {
+                Record::Partition { partition, .. } | Record::PartitionChange { partition, .. } => {
+                    self.changed.insert(*partition);
+                }
+                Record::RegisterBroker { .. } | Record::BrokerChange { .. } => self.brokers_changed = true,
+                Record::LeaderChange { .. }
+                | Record::NoOp
+                | Record::Topic(_)
+                | Record::ProducerIds { .. }
+                | Record::OfflineReplicas { .. }
+                | Record::Voters(_) => {}
+            }
+        }
+        self.offset = batch.next_offset() as i64 - 1;
+    }
+
+    /// Takes a snapshot in place of all that it knows. What is the same as before is no news.
+    pub(super) fn load(&mut self, snapshot: &Snapshot) {
+        let known = std::mem::replace(&mut self.image, snapshot.image.clone());
+        let is_news = |(id, now): &(TopicPartition, &PartitionImage)| known.partition(*id) != Some(*now);
+        self.changed.extend(self.image.partitions().filter(is_news).map(|(id, _)| id));
+        self.brokers_changed = true;
+        self.offset = snapshot.id.end_offset as i64 - 1;
+    }
+
+    /// What it has come to, with the offset after it.
+    pub(super) fn state(&self) -> (u64, &Image) {
+        ((self.offset + 1) as u64, &self.image)
+    }
+
+    /// Tells the parts what they have not heard.
+    pub(super) fn publish(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, stamp: Stamp) {
+        let changed = std::mem::take(&mut self.changed);
+        self.brokers_changed = false;
+        let controller = BrokerId(parts.spec.config.broker_id);
+        let Stamp { controller_epoch, broker_epoch } = stamp;
+        let told = |partition: TopicPartition| {
+            let PartitionImage { replicas, state, .. } = self.image.partition(partition)?;
+            let (state, replicas) = (state.as_ref().clone(), Arc::clone(replicas));
+            Some(PartitionLeadership { partition, controller_epoch, state, replicas, is_new: false })
+        };
+        let partitions: Vec<_> = changed.into_iter().filter_map(told).collect();
+        let own: Vec<_> = partitions.iter().filter(|told| told.replicas.contains(&controller)).cloned().collect();
+        let live: Vec<_> = self.image.brokers().filter(|(_, known)| !known.fenced).map(|(id, _)| id).collect();
+        // Clients are told of any live broker as the controller; each passes on what is for it (`getRandomAliveBrokerId`).
+        let news = UpdateMetadataRequest {
+            controller,
+            controller_epoch,
+            broker_epoch,
+            live_brokers: live.clone(),
+            partitions,
+        };
+        let leaving = self.image.brokers().filter(|(_, known)| known.shutting_down).map(|(id, _)| id);
+        parts.cache.set_leaving(leaving);
+        let unfenced = self.image.brokers().filter(|(_, known)| !known.fenced);
+        parts.cache.set_broker_epochs(unfenced.map(|(id, known)| (id, known.broker_epoch)));
+        parts.update_metadata(ctx, &news);
+        if !own.is_empty() {
+            parts.replicas.follow_metadata(ctx, &parts.cache, &own);
+            let roles =
+                LeaderAndIsrRequest { controller, controller_epoch, broker_epoch, live_leaders: live, partitions: own };
+            parts.change_roles(ctx, &roles);
+        }
+    }
+}

@@ -1,0 +1,326 @@
+//! KRaft mode (`BrokerServer`): the broker reads the metadata log as an observer of the quorum, and keeps a registration with the
+//! controller alive. What clients ask of the controller it passes on.
+
+mod lifecycle;
+mod log_dirs;
+mod metadata;
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use faultline_types::id::{Address, BrokerId, ConnId, DiskToken, Topic};
+use faultline_types::observation::Observation;
+use faultline_types::process::{DiskError, Loss};
+use faultline_types::random::Random;
+use faultline_types::time::Span;
+
+use self::lifecycle::{Lifecycle, Milestone, set_timer};
+use self::log_dirs::{FailedDirs, halt_without_metadata_dir};
+use self::metadata::{Metadata, Stamp};
+use super::{Closing, Coordination, Heard, NewTopic, Parts};
+use crate::kafka::Timer as KafkaTimer;
+use crate::kafka::broker::parts::Phase;
+use crate::kafka::broker::to_controller::ToController;
+use crate::kafka::broker::{BrokerSpec, BrokerTimer};
+use crate::kafka::channel::{ChannelId, ChannelTimerKind, ConnInput};
+use crate::kafka::kraft::KraftTimer;
+use crate::kafka::kraft::config::ms;
+use crate::kafka::kraft::raft::{Raft, RaftEvent, RaftSpec};
+use crate::kafka::kraft::rules::Rules;
+use crate::kafka::kraft::snapshot::SnapshotGenerator;
+use crate::kafka::protocol::{ErrorCode, Origin, Request, Response};
+use crate::world::{Ctx, Message, Timer};
+
+/// Topics that the controller is asked to create.
+#[derive(Clone, Debug, Hash)]
+struct Creation {
+    /// The client that wants them; nobody where this broker misses them.
+    origin: Option<Origin>,
+    topics: Vec<NewTopic>,
+    timeout: Span,
+}
+
+/// What a broker has in KRaft mode alone.
+#[derive(Clone, Debug, Hash)]
+pub(in crate::kafka::broker) struct KraftMode {
+    raft: Raft,
+    metadata: Metadata,
+    snapshots: SnapshotGenerator,
+    rules: Rules,
+    failed_dirs: FailedDirs,
+    /// Whether the logs are loaded, so that the parts can be told.
+    publishes: bool,
+    lifecycle: Lifecycle,
+    heartbeats: ToController,
+    heartbeat_timeout: Span,
+    forwarding: ToController,
+    creations: VecDeque<Creation>,
+    /// The epoch of the last life, if that ended cleanly: it stands in the marker that is left then.
+    clean_since: Option<i64>,
+}
+
+impl KraftMode {
+    pub(super) fn new(spec: &BrokerSpec, raft: &RaftSpec) -> Self {
+        let is_steady = raft.rules.steady_heartbeats;
+        // KAFKA-14392: so that there is time to ask another controller.
+        let heartbeat_timeout =
+            if is_steady { ms(raft.config.heartbeat_interval_ms) } else { raft.config.session_timeout() / 2 };
+        Self {
+            lifecycle: Lifecycle::new(BrokerId(spec.config.broker_id), Arc::clone(&raft.config), is_steady),
+            raft: Raft::new(raft.clone()),
+            metadata: Metadata::new(),
+            snapshots: SnapshotGenerator::new(Arc::clone(&raft.config)),
+            rules: raft.rules,
+            failed_dirs: FailedDirs::new(raft),
+            publishes: false,
+            heartbeat_timeout,
+            heartbeats: ToController::new(HEARTBEATS, &spec.config, Some(heartbeat_timeout)),
+            forwarding: ToController::new(FORWARDING, &spec.config, Some(FORWARDING_TIMEOUT)),
+            creations: VecDeque::new(),
+            clean_since: None,
+        }
+    }
+
+    /// The process has ended, and this is its next life. Returns whether anything of the metadata log is lost.
+    pub(super) fn inherit(&mut self, old: Self, loss: Loss, random: &mut Random) -> bool {
+        self.raft = old.raft;
+        self.clean_since = old.clean_since.filter(|_| loss != Loss::Disk);
+        self.raft.crash(loss, random)
+    }
+
+    fn controller(&self) -> Option<(BrokerId, Address)> {
+        self.raft.leader_address()
+    }
+
+    /// The conversations with the controller go on.
+    fn pump(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
+        let controller = self.controller();
+        self.heartbeats.pump(ctx, || controller);
+        if self.lifecycle.is_waiting() && !self.heartbeats.is_busy() {
+            self.on_heartbeat(ctx, parts, None);
+        }
+        if !self.forwarding.is_busy()
+            && let Some(Creation { topics, timeout, .. }) = self.creations.front()
+        {
+            self.forwarding.ask(ctx, Request::CreateTopics { topics: topics.clone(), timeout: *timeout });
+        }
+        self.forwarding.pump(ctx, || controller);
+        if !self.creations.is_empty() && !self.forwarding.is_busy() {
+            self.on_forwarded(ctx, parts, None);
+        }
+    }
+
+    fn on_heartbeat(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, response: Option<Response>) {
+        if matches!(response, Some(Response::BrokerHeartbeat(Ok(_)))) {
+            self.failed_dirs.on_acknowledged();
+        }
+        let before = self.lifecycle.broker_epoch();
+        let milestone = self.lifecycle.on_answer(ctx, response);
+        let broker_epoch = self.lifecycle.broker_epoch();
+        if broker_epoch != before {
+            parts.replicas.set_broker_epoch(broker_epoch);
+            ctx.observe(Observation::Registered { broker: BrokerId(parts.spec.config.broker_id), broker_epoch });
+        }
+        match milestone {
+            Some(Milestone::CaughtUp) => parts.load_logs(ctx, CLUSTER_ID.into()),
+            Some(Milestone::Unfenced) if !parts.phase.is_stopping() => {
+                parts.open(ctx);
+                self.lifecycle.shift_heartbeats(ctx, parts.timer_phase);
+            }
+            Some(Milestone::Released) => self.released(ctx, parts, Some(0)),
+            Some(Milestone::Unfenced) | None => {}
+        }
+    }
+
+    /// The controller lets the broker go, or it has waited long enough.
+    fn released(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, remaining: Option<u32>) {
+        ctx.observe(Observation::ControlledShutdownEnd { attempt: 1, remaining });
+        parts.stop_serving(ctx, None);
+    }
+
+    /// The controller's answer to the oldest creation, or none in time.
+    fn on_forwarded(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, response: Option<Response>) {
+        let Some(Creation { origin, topics, .. }) = self.creations.pop_front() else { return };
+        if let Some(origin) = origin {
+            let late = || topics.iter().map(|(topic, ..)| (*topic, ErrorCode::RequestTimedOut)).collect();
+            let response = response.unwrap_or_else(|| Response::CreateTopics(late()));
+            parts.replicas.answers().send(ctx, origin, response);
+        }
+    }
+
+    fn on_channel_timer(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, channel: ChannelId, kind: ChannelTimerKind) {
+        match channel {
+            ChannelId::Quorum(node) => self.raft.on_channel_timer(ctx, node, kind),
+            ChannelId::ToController(HEARTBEATS) => self.heartbeats.on_channel_timer(ctx, kind),
+            ChannelId::ToController(_) => self.forwarding.on_channel_timer(ctx, kind),
+            _ => {}
+        }
+        self.pump(ctx, parts);
+    }
+}
+
+impl Coordination for KraftMode {
+    fn start(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
+        if halt_without_metadata_dir(ctx, parts) {
+            return;
+        }
+        parts.replicas.set_kraft_rules(self.rules);
+        self.raft.start(ctx);
+        self.lifecycle.start(ctx, self.clean_since.take());
+    }
+
+    /// The registration is older than the logs: now the parts are told of the cluster, and the controller that the broker is ready.
+    fn register(&mut self, ctx: &mut Ctx<'_>, _parts: &mut Parts) {
+        self.publishes = true;
+        self.lifecycle.set_ready(ctx);
+    }
+
+    fn leave(&mut self, ctx: &mut Ctx<'_>, _parts: &mut Parts) {
+        set_timer(ctx, SHUTDOWN_TIMEOUT, KraftTimer::ShutdownDeadline);
+        self.lifecycle.leave(ctx);
+    }
+
+    fn close(&mut self, ctx: &mut Ctx<'_>, _parts: &mut Parts) -> Closing {
+        self.lifecycle.stop(ctx);
+        self.clean_since = Some(self.lifecycle.broker_epoch()).filter(|_| self.lifecycle.is_registered());
+        Closing::Done
+    }
+
+    fn on_message(&mut self, _ctx: &mut Ctx<'_>, _parts: &mut Parts, _conn: ConnId, _message: Message) {}
+
+    fn on_conn(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, input: ConnInput) {
+        let conn = input.conn();
+        if self.raft.owns(conn) {
+            self.raft.on_conn(ctx, input);
+        } else if self.heartbeats.owns(conn) {
+            if let Some(response) = self.heartbeats.on_input(ctx, input) {
+                self.on_heartbeat(ctx, parts, Some(response));
+            }
+        } else if self.forwarding.owns(conn)
+            && let Some(response) = self.forwarding.on_input(ctx, input)
+        {
+            self.on_forwarded(ctx, parts, Some(response));
+        }
+        self.pump(ctx, parts);
+    }
+
+    fn on_timer(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, timer: Timer) {
+        match timer {
+            Timer::Kafka(KafkaTimer::Kraft(KraftTimer::Raft)) => self.raft.on_timer(ctx),
+            Timer::Kafka(KafkaTimer::Kraft(KraftTimer::Heartbeat)) => {
+                if let Some(request) =
+                    self.lifecycle.on_timer(self.metadata.offset(), || self.failed_dirs.report(parts))
+                {
+                    self.heartbeats.ask(ctx, request);
+                    set_timer(ctx, self.heartbeat_timeout, KraftTimer::HeartbeatExpiry);
+                }
+                self.pump(ctx, parts);
+            }
+            Timer::Kafka(KafkaTimer::Kraft(KraftTimer::HeartbeatExpiry)) => {
+                self.heartbeats.expire(ctx);
+                self.pump(ctx, parts);
+            }
+            Timer::Kafka(KafkaTimer::Kraft(KraftTimer::RegistrationDeadline)) if !self.lifecycle.is_registered() => {
+                ctx.exit("unable to register with the controller quorum");
+            }
+            Timer::Kafka(KafkaTimer::Kraft(KraftTimer::ShutdownDeadline)) if parts.phase.is_running() => {
+                self.released(ctx, parts, None);
+            }
+            // An ordinary shutdown, so it too waits for the controller (`OfflineDirBrokerFailureEvent`).
+            Timer::Kafka(KafkaTimer::Kraft(KraftTimer::LogDirDeadline(dir))) => {
+                let is_overdue = parts.phase == Phase::Running && !self.failed_dirs.is_acknowledged(dir);
+                if is_overdue && parts.begin_shutdown(ctx) {
+                    self.leave(ctx, parts);
+                }
+            }
+            Timer::Kafka(KafkaTimer::Channel(timer)) => self.on_channel_timer(ctx, parts, timer.channel, timer.kind),
+            Timer::Kafka(KafkaTimer::Broker(BrokerTimer::ControllerLookup(number))) => {
+                let conversation = if number == HEARTBEATS { &mut self.heartbeats } else { &mut self.forwarding };
+                conversation.on_lookup_timer();
+                self.pump(ctx, parts);
+            }
+            _ => {}
+        }
+    }
+
+    /// Brokers ask controllers, and controllers nobody.
+    fn on_request(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, origin: Origin, _request: Request) {
+        parts.replicas.answers().hang_up(ctx, origin.conn);
+    }
+
+    fn on_disk(&mut self, ctx: &mut Ctx<'_>, token: DiskToken, result: Result<(), DiskError>) -> bool {
+        self.raft.on_disk(ctx, token, result)
+    }
+
+    fn hear(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) -> Option<Heard> {
+        match self.raft.next_event() {
+            // The broker has just appended these records to its own copy of the log.
+            Some(RaftEvent::Commit(_)) if halt_without_metadata_dir(ctx, parts) => return None,
+            Some(RaftEvent::Commit(batch)) => {
+                self.metadata.apply(&batch);
+                if self.snapshots.on_commit(&batch, self.raft.high_watermark(), ctx.now) {
+                    let (end, image) = self.metadata.state();
+                    self.raft.write_snapshot(ctx, end, image);
+                }
+            }
+            Some(RaftEvent::Snapshot(snapshot)) => {
+                self.metadata.load(&snapshot);
+                self.snapshots.begin_anew(ctx.now);
+            }
+            Some(RaftEvent::Leader(_)) => self.pump(ctx, parts),
+            None if self.publishes && self.metadata.has_news() && !parts.phase.is_stopping() => {
+                let controller_epoch = self.raft.leadership().epoch;
+                let stamp = Stamp { controller_epoch, broker_epoch: self.lifecycle.broker_epoch() };
+                self.metadata.publish(ctx, parts, stamp);
+            }
+            None => return None,
+        }
+        Some(Heard::Something)
+    }
+
+    /// Before 3.7 the controller is never told, so the partitions that this broker led there stay without a working leader.
+    fn log_dir_failed(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
+        if !halt_without_metadata_dir(ctx, parts) && self.failed_dirs.on_failure(ctx, parts) {
+            self.lifecycle.heartbeat_now(ctx);
+        }
+    }
+
+    fn find_controller(&self, _parts: &Parts) -> Option<(BrokerId, Address)> {
+        self.controller()
+    }
+
+    fn broker_epoch(&self) -> i64 {
+        self.lifecycle.broker_epoch()
+    }
+
+    fn create_topics(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        parts: &mut Parts,
+        origin: Option<Origin>,
+        topics: &[NewTopic],
+        timeout: Span,
+    ) {
+        self.creations.push_back(Creation { origin, topics: topics.to_vec(), timeout });
+        self.pump(ctx, parts);
+    }
+
+    fn is_creating(&self, topic: Topic) -> bool {
+        self.creations.iter().any(|creation| creation.topics.iter().any(|(wished, ..)| *wished == topic))
+    }
+
+    fn is_active_controller(&self) -> bool {
+        false
+    }
+}
+
+/// Number of the channel for registration and heartbeats.
+const HEARTBEATS: u8 = 3;
+/// Number of the channel for what clients ask of the controller.
+const FORWARDING: u8 = 4;
+/// `retryTimeoutMs` of the channel for that.
+const FORWARDING_TIMEOUT: Span = Span::from_secs(60);
+/// How long a broker waits to be let go.
+const SHUTDOWN_TIMEOUT: Span = Span::from_secs(300);
+/// `cluster.id` in `meta.properties`, which `kafka-storage format` writes on every node of a cluster alike.
+const CLUSTER_ID: &str = "kraft";

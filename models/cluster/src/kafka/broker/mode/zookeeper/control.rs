@@ -1,0 +1,112 @@
+//! The controller's requests: LeaderAndIsr, UpdateMetadata and StopReplica, fenced by broker epoch and controller epoch.
+
+use faultline_types::defect::Defect;
+use faultline_types::id::BrokerId;
+use faultline_types::observation::{ControlRequestKind, Observation};
+
+use super::ZooKeeperMode;
+use crate::kafka::broker::mode::Parts;
+use crate::kafka::controller::Io;
+use crate::kafka::protocol::{
+    ErrorCode, LeaderAndIsrRequest, Origin, Response, StopReplicaRequest, UpdateMetadataRequest,
+};
+use crate::world::Ctx;
+
+/// What the three have in common.
+#[derive(Clone, Copy)]
+struct Stamp {
+    request: ControlRequestKind,
+    controller: BrokerId,
+    controller_epoch: i32,
+    broker_epoch: i64,
+}
+
+impl ZooKeeperMode {
+    pub(super) fn on_leader_and_isr(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        parts: &mut Parts,
+        origin: Origin,
+        request: &LeaderAndIsrRequest,
+    ) {
+        let LeaderAndIsrRequest { controller, controller_epoch, broker_epoch, .. } = *request;
+        let kind = ControlRequestKind::LeaderAndIsr;
+        let response = match self.fence(ctx, parts, Stamp { request: kind, controller, controller_epoch, broker_epoch })
+        {
+            Ok(()) => parts.change_roles(ctx, request),
+            Err(error) => Response::LeaderAndIsr { error, partitions: Vec::new() },
+        };
+        parts.replicas.answers().send(ctx, origin, response);
+    }
+
+    pub(super) fn on_stop_replica(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        parts: &mut Parts,
+        origin: Origin,
+        request: &StopReplicaRequest,
+    ) {
+        let StopReplicaRequest { controller, controller_epoch, broker_epoch, .. } = *request;
+        let kind = ControlRequestKind::StopReplica;
+        let response = match self.fence(ctx, parts, Stamp { request: kind, controller, controller_epoch, broker_epoch })
+        {
+            Ok(()) => parts.stop_replicas(ctx, request),
+            Err(error) => Response::StopReplica { error, partitions: Vec::new() },
+        };
+        parts.replicas.answers().send(ctx, origin, response);
+    }
+
+    pub(super) fn on_update_metadata(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        parts: &mut Parts,
+        origin: Origin,
+        request: &UpdateMetadataRequest,
+    ) {
+        let UpdateMetadataRequest { controller, controller_epoch, broker_epoch, .. } = *request;
+        let kind = ControlRequestKind::UpdateMetadata;
+        let error = match self.fence(ctx, parts, Stamp { request: kind, controller, controller_epoch, broker_epoch }) {
+            Ok(()) if !parts.spec.defects.has(Defect::LateUpdateMetadata) && parts.cache.is_overtaken(request) => {
+                ErrorCode::None
+            }
+            Ok(()) => {
+                parts.update_metadata(ctx, request);
+                let io = &mut Io { ctx, zk: &mut self.zk, answers: parts.replicas.answers() };
+                self.topics.metadata_updated(io, &parts.cache);
+                ErrorCode::None
+            }
+            Err(error) => error,
+        };
+        parts.replicas.answers().send(ctx, origin, Response::UpdateMetadata { error });
+    }
+
+    /// `KafkaApis.isBrokerEpochStale`, then `ReplicaManager.controllerEpoch`, the largest one seen.
+    fn fence(&self, ctx: &mut Ctx<'_>, parts: &mut Parts, stamp: Stamp) -> Result<(), ErrorCode> {
+        let known_broker_epoch = self.controller.broker_epoch();
+        let known_controller_epoch = parts.replicas.controller_epoch();
+        // A larger broker epoch passes: this broker may not have heard of its own registration yet (KIP-380).
+        // Before KIP-380 requests carried none: one that is not looked at stands for it.
+        let checked = stamp.broker_epoch != UNKNOWN_BROKER_EPOCH && !parts.spec.defects.has(Defect::NoBrokerGeneration);
+        let verdict = if checked && stamp.broker_epoch < known_broker_epoch {
+            Err(ErrorCode::StaleBrokerEpoch)
+        } else if stamp.controller_epoch < known_controller_epoch {
+            Err(ErrorCode::StaleControllerEpoch)
+        } else {
+            parts.replicas.accept_controller_epoch(stamp.controller_epoch);
+            Ok(())
+        };
+        ctx.observe(Observation::ControlRequest {
+            request: stamp.request,
+            controller: stamp.controller,
+            controller_epoch: stamp.controller_epoch,
+            known_controller_epoch,
+            broker_epoch: stamp.broker_epoch,
+            known_broker_epoch,
+            applied: verdict.is_ok(),
+        });
+        verdict
+    }
+}
+
+/// `AbstractControlRequest.UNKNOWN_BROKER_EPOCH`: not checked.
+const UNKNOWN_BROKER_EPOCH: i64 = -1;

@@ -1,0 +1,195 @@
+//! `ZkAlterPartitionManager`: before protocol 2.7 a leader writes the ISR to ZooKeeper itself, one partition after the other, on
+//! condition of the version that it knows, and tells the controller by a notification node.
+//!
+//! The calling thread blocks meanwhile. Up to Kafka 3.0 it does so with the partition's `leaderIsrUpdateLock` in hand
+//! (`Partition.maybeShrinkIsr`), so that nobody appends to the partition or reads it until ZooKeeper has answered; see
+//! [`Coordination::locked`](crate::kafka::broker::mode::Coordination::locked). Since then (KAFKA-13091) the partition is only in its
+//! pending state.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::sync::Arc;
+
+use faultline_types::defect::{Defect, Defects};
+use faultline_types::id::{BrokerId, TopicPartition};
+use faultline_types::time::{Instant, Span};
+
+use crate::kafka::protocol::{AlterPartitionItem, AlterPartitionResponse, ErrorCode, LeaderAndIsr};
+use crate::kafka::release::KafkaRelease;
+use crate::kafka::zk_client::{ZkAnswer, ZkBatch, ZkReply, ZkRequests, ZkUser};
+use crate::kafka::znode::{self, IsrChangeZnode, PartitionStateZnode};
+use crate::world::Ctx;
+use crate::zk::protocol::{CreateMode, Data, Op, OpResult, ZkError};
+
+/// `IsrChangePropagation.CheckIntervalMs`: how often it is looked whether changes are to be told.
+pub(super) const PROPAGATION_CHECK: Span = Span::from_ms(2_500);
+/// `IsrChangePropagation.LingerMs`: changes are told once there was none for this long ...
+const LINGER: Span = Span::from_ms(5_000);
+/// `IsrChangePropagation.MaxDelayMs`: ... or the last time is this long ago.
+const MAX_DELAY: Span = Span::from_secs(60);
+
+/// A change with the content that is written for it.
+#[derive(Clone, Debug, Hash)]
+struct Write {
+    item: AlterPartitionItem,
+    state: LeaderAndIsr,
+    data: Data,
+}
+
+#[derive(Clone, Debug, Default, Hash)]
+enum Stage {
+    #[default]
+    Idle,
+    Writing(ZkBatch, Write),
+    /// Reading what stands there, after another version was met.
+    Reading(ZkBatch, Write),
+}
+
+type Answered = (AlterPartitionItem, Result<LeaderAndIsr, ErrorCode>);
+
+/// The ISR changes of this broker on their way to ZooKeeper.
+#[derive(Clone, Debug, Default, Hash)]
+pub(super) struct IsrWrites {
+    /// Whether the thread that writes has the partition's lock.
+    locks: bool,
+    stage: Stage,
+    /// Their turn comes.
+    queued: VecDeque<Write>,
+    /// `isrChangeSet`: written and not yet told.
+    changed: BTreeSet<TopicPartition>,
+    /// The notification that is being written.
+    telling: Option<(ZkBatch, BTreeSet<TopicPartition>)>,
+    last_change: Instant,
+    last_propagation: Instant,
+}
+
+/// A change that was answered, in the form of the controller's answer.
+pub(super) struct Outcome {
+    pub(super) item: AlterPartitionItem,
+    pub(super) answer: AlterPartitionResponse,
+}
+
+impl IsrWrites {
+    /// None, as a broker of that release writes them; without a release, as brokers did when this was the way.
+    pub(super) fn new(release: Option<KafkaRelease>) -> Self {
+        Self { locks: release.is_none_or(|release| !release.has("3.1.0")), ..Self::default() }
+    }
+
+    /// Whether nothing is under way.
+    pub(super) fn is_idle(&self) -> bool {
+        matches!(self.stage, Stage::Idle)
+    }
+
+    /// The partition that is locked, because its ISR is being written.
+    pub(super) fn locked(&self) -> Option<TopicPartition> {
+        match &self.stage {
+            Stage::Writing(_, write) | Stage::Reading(_, write) if self.locks => Some(write.item.partition),
+            _ => None,
+        }
+    }
+
+    /// Writes changes; each with the epoch of the controller that its leader last heard of.
+    pub(super) fn write(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        zk: &mut impl ZkRequests,
+        me: BrokerId,
+        changes: Vec<(AlterPartitionItem, i32)>,
+    ) {
+        self.queued.extend(changes.into_iter().map(|(item, epoch)| Write::new(me, item, epoch)));
+        self.write_next(ctx, zk);
+    }
+
+    fn write_next(&mut self, ctx: &mut Ctx<'_>, zk: &mut impl ZkRequests) {
+        let Some(write) = self.queued.pop_front() else { return };
+        let op = Op::SetData {
+            path: znode::partition_state_path(write.item.partition),
+            data: Arc::clone(&write.data),
+            version: write.item.partition_epoch,
+        };
+        self.stage = Stage::Writing(zk.submit(ctx, ZkUser::Broker, vec![op]), write);
+    }
+
+    /// An answer of ZooKeeper. Returns what has come of a change once that is known, and goes on with the next one.
+    pub(super) fn on_answer(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        zk: &mut impl ZkRequests,
+        defects: Defects,
+        answer: &ZkAnswer,
+    ) -> Option<Outcome> {
+        let (batch, replies) = match answer {
+            ZkAnswer::Replies(batch, replies) => (*batch, Some(replies.as_slice())),
+            ZkAnswer::SessionExpired(batch) => (*batch, None),
+            ZkAnswer::Registered(..) | ZkAnswer::Watch(..) => return None,
+        };
+        if let Some((_, untold)) = self.telling.take_if(|(telling, _)| *telling == batch) {
+            // An exception leaves the set as it was.
+            self.changed.extend(untold.into_iter().filter(|_| replies.is_none()));
+            return None;
+        }
+        let reply = replies.and_then(<[ZkReply]>::first).map(|reply| &reply.result);
+        let (item, result) = match std::mem::take(&mut self.stage) {
+            Stage::Writing(expected, write) if expected == batch => match reply {
+                Some(Ok(OpResult::Stat(stat))) => self.succeeded(ctx.now, write, stat.version),
+                // KAFKA-1382: it may be the own write, whose answer was lost.
+                Some(Err(ZkError::BadVersion)) if !defects.has(Defect::IsrWriteReplyLost) => {
+                    let read = Op::GetData { path: znode::partition_state_path(write.item.partition), watch: false };
+                    self.stage = Stage::Reading(zk.submit(ctx, ZkUser::Broker, vec![read]), write);
+                    return None;
+                }
+                // An exception reaches nobody who would put the state back; the other results say so themselves.
+                _ => (write.item, Err(ErrorCode::InvalidUpdateVersion)),
+            },
+            Stage::Reading(expected, write) if expected == batch => self.compare(ctx.now, write, reply),
+            other => {
+                self.stage = other;
+                return None;
+            }
+        };
+        self.write_next(ctx, zk);
+        let partitions = vec![(item.partition, result)];
+        Some(Outcome { item, answer: AlterPartitionResponse { error: ErrorCode::None, partitions } })
+    }
+
+    /// `ReplicationUtils.checkLeaderAndIsrZkData`.
+    fn compare(&mut self, now: Instant, write: Write, found: Option<&Result<OpResult, ZkError>>) -> Answered {
+        match found {
+            Some(Ok(OpResult::Data { data, stat })) if *data == write.data => self.succeeded(now, write, stat.version),
+            _ => (write.item, Err(ErrorCode::InvalidUpdateVersion)),
+        }
+    }
+
+    fn succeeded(&mut self, now: Instant, write: Write, version: i32) -> Answered {
+        self.changed.insert(write.item.partition);
+        self.last_change = now;
+        (write.item, Ok(LeaderAndIsr { partition_epoch: version, ..write.state }))
+    }
+
+    /// `maybePropagateIsrChanges`: tells the controller, when it is time.
+    pub(super) fn propagate(&mut self, ctx: &mut Ctx<'_>, zk: &mut impl ZkRequests) {
+        let due = self.last_change + LINGER < ctx.now || self.last_propagation + MAX_DELAY < ctx.now;
+        if self.changed.is_empty() || self.telling.is_some() || !due {
+            return;
+        }
+        let told = std::mem::take(&mut self.changed);
+        let data = znode::encode(&IsrChangeZnode::new(told.iter().copied()));
+        let path = format!("{}/{}", znode::ISR_CHANGE_NOTIFICATION, znode::ISR_CHANGE_PREFIX).into();
+        let create = Op::Create { path, data, mode: CreateMode::PersistentSequential };
+        self.telling = Some((zk.submit(ctx, ZkUser::Broker, vec![create]), told));
+        self.last_propagation = ctx.now;
+    }
+}
+
+impl Write {
+    fn new(me: BrokerId, item: AlterPartitionItem, controller_epoch: i32) -> Self {
+        let state = LeaderAndIsr {
+            leader: Some(me),
+            leader_epoch: item.leader_epoch,
+            isr: Arc::clone(&item.new_isr),
+            partition_epoch: item.partition_epoch,
+            recovering: item.recovering,
+        };
+        let data = znode::encode(&PartitionStateZnode::new(&state, controller_epoch));
+        Self { item, state, data }
+    }
+}

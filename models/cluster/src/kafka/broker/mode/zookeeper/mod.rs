@@ -1,0 +1,369 @@
+//! ZooKeeper mode: the session, the broker's registration, the controller that every broker has in it, and what a broker writes to
+//! ZooKeeper itself (`KafkaServer`).
+//!
+//! [`startup`] and [`controlled_shutdown`] are the broker's way in and out; [`control`] takes the controller's requests; [`topics`] and
+//! [`isr_writes`] write znodes.
+
+mod assignment;
+mod control;
+mod controlled_shutdown;
+mod isr_writes;
+mod startup;
+#[cfg(test)]
+mod tests;
+mod topics;
+
+use faultline_types::defect::Defect;
+use faultline_types::id::{Address, BrokerId, ConnId, Topic, TopicPartition};
+use faultline_types::time::Span;
+
+use self::controlled_shutdown::ControlledShutdown;
+use self::isr_writes::{IsrWrites, Outcome, PROPAGATION_CHECK};
+use self::startup::Contact;
+use self::topics::TopicCreations;
+use super::{Closing, Coordination, Heard, NewTopic, Parts};
+use crate::kafka::Timer as KafkaTimer;
+use crate::kafka::broker::{BrokerSpec, BrokerTimer};
+use crate::kafka::channel::{ChannelId, ConnInput};
+use crate::kafka::controller::{Io, KafkaController, log_dir_event};
+use crate::kafka::metrics::{Metric, Metrics};
+use crate::kafka::protocol::{AlterPartitionItem, Origin, Request};
+use crate::kafka::zk_client::{KafkaZkClient, KafkaZkSpec, ZkAnswer, ZkNotice, ZkRequests, ZkUser};
+use crate::world::{Ctx, Message, Timer};
+
+/// What a broker has in ZooKeeper mode alone.
+#[derive(Clone, Debug, Hash)]
+pub(in crate::kafka::broker) struct ZooKeeperMode {
+    zk: KafkaZkClient,
+    contact: Contact,
+    /// The session has expired and the controller's event thread has not begun to process that: `reinitialize` waits.
+    expiring: bool,
+    controller: KafkaController,
+    topics: TopicCreations,
+    /// In use instead of AlterPartition before protocol 2.7.
+    isr_writes: Option<IsrWrites>,
+    metrics: Metrics,
+    /// SessionState as last reported.
+    session_state: u64,
+    /// Set once the broker is to leave.
+    shutdown: Option<ControlledShutdown>,
+    closing: Step,
+}
+
+/// What the thread that shuts down waits for, once the logs are closed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+enum Step {
+    Nothing,
+    /// The controller's event thread, which without ZooKeeper may never be free.
+    Controller,
+    /// The end of the session.
+    Session,
+}
+
+impl ZooKeeperMode {
+    pub(super) fn new(spec: &BrokerSpec) -> Self {
+        let BrokerSpec { config, zookeeper, addresses, defects, release, .. } = spec.clone();
+        let (protocol, _) = config.rules(defects);
+        let broker = spec.id();
+        Self {
+            zk: KafkaZkClient::new(KafkaZkSpec { broker, config: config.clone(), zookeeper, defects }),
+            contact: Contact::None,
+            expiring: false,
+            controller: KafkaController::new(broker, config, defects, addresses),
+            topics: TopicCreations::default(),
+            isr_writes: (!protocol.has_alter_partition()).then(|| IsrWrites::new(release)),
+            metrics: Metrics::default(),
+            session_state: 0,
+            shutdown: None,
+            closing: Step::Nothing,
+        }
+    }
+
+    /// Calls the controller, with what it reaches.
+    fn with_controller(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        parts: &mut Parts,
+        call: impl FnOnce(&mut KafkaController, &mut Io<'_, '_>),
+    ) {
+        call(&mut self.controller, &mut Io { ctx, zk: &mut self.zk, answers: parts.replicas.answers() });
+    }
+
+    fn on_own_answer(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, answer: ZkAnswer) -> Heard {
+        if parts.phase.is_stopping() {
+            return Heard::Something;
+        }
+        if !parts.phase.is_running() {
+            self.on_startup_answer(ctx, parts, answer);
+            return Heard::Something;
+        }
+        let Some(answer) = self.on_shutdown_answer(ctx, parts, answer) else { return Heard::Something };
+        if let Some(writes) = &mut self.isr_writes
+            && let Some(Outcome { item, answer }) = writes.on_answer(ctx, &mut self.zk, parts.spec.defects, &answer)
+        {
+            parts.on_isr_answer(ctx, vec![item], answer);
+            return Heard::Unlocked;
+        }
+        let io = &mut Io { ctx, zk: &mut self.zk, answers: parts.replicas.answers() };
+        self.topics.on_answer(io, &parts.cache, answer);
+        Heard::Something
+    }
+
+    /// `stateToMeterMap`.
+    fn meter(&mut self, ctx: &mut Ctx<'_>, notice: &ZkNotice) {
+        let metric = match notice {
+            ZkNotice::Connected => Metric::ZooKeeperSyncConnectsPerSec,
+            ZkNotice::Disconnected => Metric::ZooKeeperDisconnectsPerSec,
+            ZkNotice::Expired => Metric::ZooKeeperExpiresPerSec,
+            ZkNotice::Answer(..) => return,
+        };
+        self.metrics.mark(ctx, metric);
+    }
+
+    /// `ZooKeeperClient.reinitialize`, first half: the controller's handler clears its queue for the expiry.
+    fn on_expired(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
+        // Before KAFKA-4229 nothing happened until there was a new session.
+        if parts.phase.is_running() && !parts.spec.defects.has(Defect::ResignThenSeeOwnNode) {
+            self.with_controller(ctx, parts, |controller, io| controller.expire(io));
+        }
+        self.expiring = true;
+    }
+
+    /// `ZooKeeperClientWatcher`, AuthFailed: a dead handle is replaced a second later. KAFKA-13461: a live one, too, and since
+    /// that keeps its session, the broker resigns, and then finds its own id in `/controller`.
+    fn on_auth_failed(&self, ctx: &mut Ctx<'_>, parts: &Parts) {
+        let scheduled = !self.zk.is_alive() || parts.spec.defects.has(Defect::ResignOnAuthEvent);
+        if parts.phase.is_running() && !self.expiring && scheduled {
+            ctx.set_timer(RETRY_BACKOFF, Timer::Kafka(KafkaTimer::Broker(BrokerTimer::ZkReinitialize)));
+        }
+    }
+
+    /// Looks for ISR changes to be told, before protocol 2.7, from the start on.
+    fn schedule_isr_propagation(&self, ctx: &mut Ctx<'_>) {
+        if self.isr_writes.is_some() {
+            ctx.set_timer(PROPAGATION_CHECK, Timer::Kafka(KafkaTimer::Broker(BrokerTimer::IsrChangePropagation)));
+        }
+    }
+
+    fn on_broker_timer(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, timer: BrokerTimer) {
+        match timer {
+            BrokerTimer::RetryRegistration => self.zk.on_retry_registration(ctx),
+            BrokerTimer::ZkPing => self.zk.ping(ctx),
+            BrokerTimer::ZkAuthFailed => self.on_auth_failed(ctx, parts),
+            BrokerTimer::ZkReinitialize => self.on_expired(ctx, parts),
+            BrokerTimer::ZkConnectDeadline => self.on_deadline(ctx),
+            BrokerTimer::ControlledShutdownRetry => self.attempt_controlled_shutdown(ctx, parts),
+            BrokerTimer::IsrChangePropagation => {
+                if let Some(writes) = &mut self.isr_writes {
+                    writes.propagate(ctx, &mut self.zk);
+                    self.schedule_isr_propagation(ctx);
+                }
+            }
+            BrokerTimer::CreateTopicsTimeout(request) => {
+                let io = &mut Io { ctx, zk: &mut self.zk, answers: parts.replicas.answers() };
+                self.topics.on_timeout(io, &parts.cache, request);
+            }
+            // The broker's own.
+            BrokerTimer::ControllerLookup(_) | BrokerTimer::IsrRetry | BrokerTimer::GroupExpiry => {}
+        }
+    }
+}
+
+impl Coordination for ZooKeeperMode {
+    fn start(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
+        self.connect(ctx, parts);
+    }
+
+    fn register(&mut self, ctx: &mut Ctx<'_>, _parts: &mut Parts) {
+        self.zk.register_broker(ctx, ZkUser::Broker);
+    }
+
+    fn leave(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
+        self.shutdown = Some(ControlledShutdown::default());
+        self.attempt_controlled_shutdown(ctx, parts);
+    }
+
+    fn close(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) -> Closing {
+        match self.closing {
+            Step::Nothing => {
+                self.closing = Step::Controller;
+                self.with_controller(ctx, parts, |controller, io| controller.shutdown(io));
+                Closing::Goes
+            }
+            Step::Controller if self.controller.is_shut() => {
+                self.closing = Step::Session;
+                self.zk.close(ctx);
+                Closing::Goes
+            }
+            Step::Session if !self.zk.is_alive() => Closing::Done,
+            Step::Controller | Step::Session => Closing::Waits,
+        }
+    }
+
+    fn on_message(&mut self, ctx: &mut Ctx<'_>, _parts: &mut Parts, conn: ConnId, message: Message) {
+        if let Message::Zk(message) = message {
+            self.zk.on_message(ctx, conn, *message);
+        }
+    }
+
+    fn on_conn(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, input: ConnInput) {
+        let conn = input.conn();
+        if self.zk.owns(conn) {
+            match input {
+                ConnInput::Opened(_) => self.zk.on_opened(ctx, conn),
+                ConnInput::Closed(..) => self.zk.on_closed(ctx, conn),
+                ConnInput::Frame(..) => {}
+            }
+        } else if parts.phase.is_stopping() {
+            // Only what the end of the session needs is heard.
+        } else if self.controller.owns(conn) {
+            self.with_controller(ctx, parts, |controller, io| controller.on_conn(io, input));
+        } else {
+            self.on_shutdown_conn(ctx, parts, input);
+        }
+    }
+
+    fn on_timer(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, timer: Timer) {
+        match timer {
+            Timer::ZkClient(timer) => self.zk.on_zk_timer(ctx, timer),
+            _ if parts.phase.is_stopping() => {}
+            Timer::Kafka(KafkaTimer::Controller(timer)) => {
+                self.with_controller(ctx, parts, |controller, io| controller.on_timer(io, timer));
+            }
+            Timer::Kafka(KafkaTimer::Channel(timer)) => match timer.channel {
+                ChannelId::ControllerTo(_) => {
+                    self.with_controller(ctx, parts, |controller, io| controller.on_channel_timer(io, timer));
+                }
+                _ => self.on_shutdown_channel_timer(ctx, parts, timer.kind),
+            },
+            Timer::Kafka(KafkaTimer::Broker(timer)) => self.on_broker_timer(ctx, parts, timer),
+            _ => {}
+        }
+    }
+
+    fn on_request(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, origin: Origin, request: Request) {
+        match request {
+            Request::LeaderAndIsr(request) => self.on_leader_and_isr(ctx, parts, origin, &request),
+            Request::UpdateMetadata(request) => self.on_update_metadata(ctx, parts, origin, &request),
+            Request::StopReplica(request) => self.on_stop_replica(ctx, parts, origin, &request),
+            Request::AlterPartition(request) => {
+                self.with_controller(ctx, parts, |controller, io| controller.on_alter_partition(io, origin, request));
+            }
+            Request::ControlledShutdown { broker, broker_epoch } => {
+                self.with_controller(ctx, parts, |controller, io| {
+                    controller.on_controlled_shutdown(io, origin, broker, broker_epoch);
+                });
+            }
+            Request::AllocateProducerIds { broker, broker_epoch } => {
+                self.with_controller(ctx, parts, |controller, io| {
+                    controller.on_allocate_producer_ids(io, origin, broker, broker_epoch);
+                });
+            }
+            // For controllers in KRaft mode alone.
+            _ => parts.replicas.answers().hang_up(ctx, origin.conn),
+        }
+    }
+
+    fn hear(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) -> Option<Heard> {
+        let notice = self.zk.next_notice()?;
+        self.meter(ctx, &notice);
+        match notice {
+            ZkNotice::Connected => self.on_connected(ctx),
+            ZkNotice::Disconnected => {}
+            ZkNotice::Expired => self.on_expired(ctx, parts),
+            ZkNotice::Answer(ZkUser::Controller, answer) => {
+                self.with_controller(ctx, parts, |controller, io| controller.on_zk_answer(io, answer));
+            }
+            ZkNotice::Answer(ZkUser::Broker, answer) => return Some(self.on_own_answer(ctx, parts, answer)),
+        }
+        Some(Heard::Something)
+    }
+
+    /// `ZooKeeperClient.reinitialize`, second half: once the controller's event thread has begun with the expiry, which it may never do,
+    /// a new handle is made.
+    fn go_on(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
+        if !self.expiring {
+            return;
+        }
+        let running = parts.phase.is_running();
+        // With `zkclient` the new session came by itself, whatever the controller was busy with.
+        let waits = running && !parts.spec.defects.has(Defect::SoftFailureLateIsrWrite);
+        if parts.phase.is_stopping() || waits && !self.controller.expire_started() {
+            return;
+        }
+        self.expiring = false;
+        self.zk.reinitialize(ctx);
+        if running {
+            self.with_controller(ctx, parts, |controller, io| controller.session_renewed(io));
+        }
+    }
+
+    fn log_dir_failed(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
+        self.zk.submit(ctx, ZkUser::Broker, vec![log_dir_event(parts.spec.id())]);
+    }
+
+    /// The one that the last metadata update named, if that listed it as alive.
+    fn find_controller(&self, parts: &Parts) -> Option<(BrokerId, Address)> {
+        let id = parts.cache.controller().filter(|id| parts.cache.is_alive(*id))?;
+        parts.spec.addresses.get(&id).map(|address| (id, *address))
+    }
+
+    fn broker_epoch(&self) -> i64 {
+        self.controller.broker_epoch()
+    }
+
+    /// `ZkAdminManager.createTopics`. What the broker misses itself it creates without the controller's leave
+    /// (`DefaultAutoTopicCreationManager.createTopicsInZk`).
+    fn create_topics(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        parts: &mut Parts,
+        origin: Option<Origin>,
+        topics: &[NewTopic],
+        timeout: Span,
+    ) {
+        let allowed = origin.is_none() || self.controller.is_active();
+        let Parts { spec, cache, replicas, .. } = parts;
+        let io = &mut Io { ctx, zk: &mut self.zk, answers: replicas.answers() };
+        self.topics.create(io, spec, cache, allowed, origin, topics, timeout);
+    }
+
+    fn is_creating(&self, topic: Topic) -> bool {
+        self.topics.is_creating(topic)
+    }
+
+    fn store_isr_changes(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) -> bool {
+        let Some(writes) = &mut self.isr_writes else { return false };
+        if writes.is_idle() {
+            let changes = parts.replicas.take_isr_changes();
+            let epoch = |item: AlterPartitionItem| {
+                let epoch = parts.replicas.controller_epoch_of(item.partition);
+                (item, epoch)
+            };
+            let changes: Vec<_> = changes.into_iter().map(epoch).collect();
+            if !changes.is_empty() {
+                writes.write(ctx, &mut self.zk, parts.spec.id(), changes);
+            }
+        }
+        true
+    }
+
+    fn locked(&self) -> Option<TopicPartition> {
+        self.isr_writes.as_ref().and_then(IsrWrites::locked)
+    }
+
+    fn is_active_controller(&self) -> bool {
+        self.controller.is_active()
+    }
+
+    fn report_metrics(&mut self, ctx: &mut Ctx<'_>) {
+        let state = self.zk.session_state();
+        if state != self.session_state {
+            self.session_state = state;
+            self.metrics.set(ctx, Metric::SessionState, state);
+        }
+    }
+}
+
+/// `ZooKeeperClient.RetryBackoffMs`.
+const RETRY_BACKOFF: Span = Span::from_ms(1_000);

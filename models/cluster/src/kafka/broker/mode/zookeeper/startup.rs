@@ -1,0 +1,112 @@
+//! `KafkaServer.startup` as far as it speaks with ZooKeeper, in its order: session, persistent paths, cluster id, and, once the logs are
+//! loaded, registration and controller.
+
+use faultline_types::id::TimerId;
+
+use super::ZooKeeperMode;
+use crate::kafka::Timer as KafkaTimer;
+use crate::kafka::broker::BrokerTimer;
+use crate::kafka::broker::mode::Parts;
+use crate::kafka::zk_client::{ZkAnswer, ZkReply, ZkRequests, ZkUser};
+use crate::kafka::znode;
+use crate::world::{Ctx, Timer};
+use crate::zk::protocol::{CreateMode, Op, OpResult, ZkError};
+
+/// How far contact is made.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Contact {
+    None,
+    /// Waiting for the first session.
+    Connecting {
+        deadline: TimerId,
+    },
+    /// Creating [`znode::PERSISTENT_PATHS`], one after the other; which one.
+    MakingPaths(usize),
+    ReadingClusterId,
+    CreatingClusterId,
+    Made,
+}
+
+impl ZooKeeperMode {
+    pub(super) fn connect(&mut self, ctx: &mut Ctx<'_>, parts: &Parts) {
+        let timer = Timer::Kafka(KafkaTimer::Broker(BrokerTimer::ZkConnectDeadline));
+        let deadline = ctx.set_timer(parts.spec.config.zookeeper_connection_timeout(), timer);
+        self.contact = Contact::Connecting { deadline };
+        self.zk.start(ctx);
+    }
+
+    /// `waitUntilConnected` in the constructor of `ZooKeeperClient`; later connections have no deadline.
+    pub(super) fn on_deadline(&self, ctx: &mut Ctx<'_>) {
+        if matches!(self.contact, Contact::Connecting { .. }) {
+            ctx.exit("ZooKeeperClientTimeoutException");
+        }
+    }
+
+    pub(super) fn on_connected(&mut self, ctx: &mut Ctx<'_>) {
+        if let Contact::Connecting { deadline } = self.contact {
+            ctx.cancel(deadline);
+            self.make_path(ctx, 0);
+        }
+    }
+
+    /// The answer to a start-up step.
+    pub(super) fn on_startup_answer(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, answer: ZkAnswer) {
+        match answer {
+            ZkAnswer::Replies(_, replies) => {
+                let reply = replies.into_iter().next().expect("each step of start-up is one request");
+                self.on_startup_reply(ctx, parts, &reply);
+            }
+            ZkAnswer::Registered(_, Ok(broker_epoch)) => {
+                if parts.open(ctx) {
+                    // The controller may have seen the registration before anything listens here; its sender tries again.
+                    self.with_controller(ctx, parts, |controller, io| controller.startup(io, broker_epoch));
+                    self.schedule_isr_propagation(ctx);
+                    // Every request restarts the ping interval, so the ping waits for those that create the topics.
+                    let interval = parts.spec.config.zookeeper_session_timeout() / 3;
+                    if let Some(offset) = parts.timer_phase.offset(ctx, interval) {
+                        ctx.set_timer(interval + offset, Timer::Kafka(KafkaTimer::Broker(BrokerTimer::ZkPing)));
+                    }
+                }
+            }
+            ZkAnswer::Registered(_, Err(_)) => parts.fail_startup(ctx, "registration failed"),
+            ZkAnswer::SessionExpired(_) => ctx.exit("ZooKeeperClientExpiredException"),
+            ZkAnswer::Watch(..) => {}
+        }
+    }
+
+    fn on_startup_reply(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, reply: &ZkReply) {
+        match (self.contact, &reply.result) {
+            (Contact::MakingPaths(at), Ok(_) | Err(ZkError::NodeExists)) => self.make_path(ctx, at + 1),
+            (Contact::ReadingClusterId, Ok(OpResult::Data { data, .. })) => {
+                self.contact = Contact::Made;
+                parts.load_logs(ctx, data.clone());
+            }
+            (Contact::ReadingClusterId, Err(ZkError::NoNode)) => {
+                self.contact = Contact::CreatingClusterId;
+                let id = format!("{:016x}", ctx.random.word());
+                let data = format!(r#"{{"version":"1","id":"{id}"}}"#).into();
+                let op = Op::Create { path: znode::CLUSTER_ID.into(), data, mode: CreateMode::Persistent };
+                self.zk.submit(ctx, ZkUser::Broker, vec![op]);
+            }
+            // Whoever created it, what stands there counts.
+            (Contact::CreatingClusterId, Ok(_) | Err(ZkError::NodeExists)) => self.read_cluster_id(ctx),
+            _ => ctx.exit("KeeperException during start-up"),
+        }
+    }
+
+    fn make_path(&mut self, ctx: &mut Ctx<'_>, at: usize) {
+        let Some(path) = znode::PERSISTENT_PATHS.get(at) else {
+            self.read_cluster_id(ctx);
+            return;
+        };
+        self.contact = Contact::MakingPaths(at);
+        let op = Op::Create { path: (*path).into(), data: "".into(), mode: CreateMode::Persistent };
+        self.zk.submit(ctx, ZkUser::Broker, vec![op]);
+    }
+
+    fn read_cluster_id(&mut self, ctx: &mut Ctx<'_>) {
+        self.contact = Contact::ReadingClusterId;
+        let op = Op::GetData { path: znode::CLUSTER_ID.into(), watch: false };
+        self.zk.submit(ctx, ZkUser::Broker, vec![op]);
+    }
+}

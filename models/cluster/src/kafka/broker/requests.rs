@@ -1,0 +1,124 @@
+//! `KafkaApis`: each request of an accepted connection goes to the part that answers it.
+
+use faultline_types::id::{Group, Topic};
+use faultline_types::observation::Observation;
+use faultline_types::time::Span;
+
+use super::Broker;
+use crate::kafka::config::Acks;
+use crate::kafka::group::Host;
+use crate::kafka::group::messages::{GroupRequest, GroupResponse};
+use crate::kafka::protocol::{ErrorCode, OffsetAnswer, OffsetQuery, OffsetSpec, Origin, Request, Response};
+use crate::world::Ctx;
+
+impl Broker {
+    /// Handles a request. The answer may come now or with a later input.
+    pub(super) fn serve(&mut self, ctx: &mut Ctx<'_>, origin: Origin, request: Request) {
+        let mut next = Some((origin, request));
+        while let Some((origin, request)) = next {
+            let Some(request) = self.admit(origin, request) else { return };
+            next = self.handle(ctx, origin, request);
+        }
+    }
+
+    /// Returns the request that waited behind this one, if this one wants no answer.
+    fn handle(&mut self, ctx: &mut Ctx<'_>, origin: Origin, request: Request) -> Option<(Origin, Request)> {
+        match request {
+            Request::Produce(produce) => {
+                let silent = produce.acks == Acks::None;
+                self.parts.replicas.produce(ctx, &self.parts.cache, origin, produce);
+                return if silent { self.parts.connections.answered(origin) } else { None };
+            }
+            Request::Fetch(fetch) => self.parts.replicas.fetch(ctx, &self.parts.cache, origin, &fetch),
+            Request::OffsetsForLeaderEpoch(queries) => {
+                let response = self.parts.replicas.offsets_for_leader_epoch(&queries);
+                self.respond(ctx, origin, response);
+            }
+            Request::ListOffsets(queries) => {
+                let response = self.parts.replicas.list_offsets(&queries);
+                observe_ends(ctx, &queries, &response);
+                self.respond(ctx, origin, response);
+            }
+            Request::Metadata { topics, allow_auto_topic_creation } => {
+                let answer = self.parts.cache.respond(topics.as_deref());
+                if allow_auto_topic_creation && self.parts.spec.config.auto_create_topics_enable {
+                    self.auto_create_topics(ctx, &answer.unknown_topics);
+                }
+                self.respond(ctx, origin, Response::Metadata(answer));
+            }
+            Request::ApiVersions => self.respond(ctx, origin, Response::ApiVersions),
+            Request::InitProducerId => self.init_producer_id(ctx, origin),
+            Request::Group(request) => match *request {
+                GroupRequest::FindCoordinator { group } => self.find_coordinator(ctx, origin, &group),
+                request => {
+                    let Self { groups, parts, .. } = self;
+                    let mut host = Host { ctx, replicas: &mut parts.replicas, cache: &parts.cache };
+                    groups.handle(&mut host, origin, request);
+                }
+            },
+            Request::CreateTopics { topics, timeout } => {
+                self.mode.create_topics(ctx, &mut self.parts, Some(origin), &topics, timeout);
+            }
+            Request::LeaderAndIsr(_)
+            | Request::UpdateMetadata(_)
+            | Request::StopReplica(_)
+            | Request::AlterPartition(_)
+            | Request::ControlledShutdown { .. }
+            | Request::AllocateProducerIds { .. }
+            | Request::Raft(_)
+            | Request::BrokerRegistration(_)
+            | Request::BrokerHeartbeat(_) => self.mode.on_request(ctx, &mut self.parts, origin, request),
+        }
+        None
+    }
+
+    pub(super) fn respond(&mut self, ctx: &mut Ctx<'_>, origin: Origin, response: Response) {
+        self.parts.replicas.answers().send(ctx, origin, response);
+    }
+
+    /// `KafkaApis.getCoordinator`: from the metadata cache. A missing offsets topic is created by whoever is asked.
+    fn find_coordinator(&mut self, ctx: &mut Ctx<'_>, origin: Origin, group: &Group) {
+        let partition = self.groups.partition_of(group);
+        let leader = self.parts.cache.partition(partition).and_then(|known| known.state.leader);
+        let answer =
+            leader.filter(|leader| self.parts.cache.is_alive(*leader)).ok_or(ErrorCode::CoordinatorNotAvailable);
+        self.respond(ctx, origin, Response::Group(GroupResponse::Coordinator(answer)));
+        if !self.parts.cache.contains(partition) && !self.mode.is_creating(Topic::CONSUMER_OFFSETS) {
+            let config = &self.parts.spec.config;
+            let partitions = config.offsets_topic_num_partitions as u16;
+            let topic = (Topic::CONSUMER_OFFSETS, partitions, config.offsets_topic_replication_factor as u16);
+            self.mode.create_topics(ctx, &mut self.parts, None, &[topic], Span::ZERO);
+        }
+    }
+
+    /// `DefaultAutoTopicCreationManager.createTopics`: any broker sees to it, with its own defaults. The client hears
+    /// that the topic is unknown, and asks again.
+    fn auto_create_topics(&mut self, ctx: &mut Ctx<'_>, unknown: &[Topic]) {
+        let missing: Vec<_> = unknown.iter().filter(|t| !self.mode.is_creating(**t)).map(|t| (*t, 0, 0)).collect();
+        if !missing.is_empty() {
+            let timeout = Span::from_ms(self.parts.spec.config.request_timeout_ms.into());
+            self.mode.create_topics(ctx, &mut self.parts, None, &missing, timeout);
+        }
+    }
+
+    fn init_producer_id(&mut self, ctx: &mut Ctx<'_>, origin: Origin) {
+        let answer = self.producer_ids.generate(ctx.now);
+        self.respond(ctx, origin, Response::InitProducerId(answer.map(|id| (id, 0))));
+        if self.producer_ids.take_demand() {
+            let (broker, broker_epoch) = (self.parts.spec.id(), self.mode.broker_epoch());
+            self.allocate_ids.ask(ctx, Request::AllocateProducerIds { broker, broker_epoch });
+            self.after_allocate_ids(ctx, None);
+        }
+    }
+}
+
+/// Reports the ends of logs that clients are told.
+fn observe_ends(ctx: &mut Ctx<'_>, queries: &[OffsetQuery], response: &Response) {
+    let Response::ListOffsets(answers) = response else { return };
+    for (query, answer) in queries.iter().zip(answers) {
+        if query.replica.is_none() && query.at == OffsetSpec::Latest && answer.error == ErrorCode::None {
+            let OffsetAnswer { partition, offset, leader_epoch, .. } = *answer;
+            ctx.observe(Observation::EndOffsetAnswer { partition, leader_epoch, offset });
+        }
+    }
+}

@@ -1,0 +1,401 @@
+use std::collections::{BTreeMap, VecDeque};
+
+use faultline_types::id::{ProcessId, SessionId};
+use faultline_types::observation::{DownCause, Observation};
+use faultline_types::time::Instant;
+
+use super::connections::Connections;
+use super::*;
+use crate::kafka::protocol::{
+    ErrorCode, LeaderAndIsrRequest, Request, Response, StopReplicaRequest, UpdateMetadataRequest,
+};
+use crate::testing::Harness;
+use crate::world::KAFKA_PORT;
+use crate::zk::client::scripted::{Cast, Conduct, ScriptedServer, server_address};
+
+/// Says what it is told to (by datagram) to broker `to`, and answers requests from a list; silent when the list is empty.
+#[derive(Clone, Debug, Hash)]
+struct Peer {
+    to: Address,
+    conn: Option<ConnId>,
+    correlation: u32,
+    unsent: Vec<Request>,
+    heard: Vec<(Instant, Response)>,
+    asked: Vec<(Instant, Request)>,
+    answers: VecDeque<Response>,
+}
+
+impl Peer {
+    fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
+        match input {
+            Input::Start => ctx.listen(KAFKA_PORT),
+            Input::Datagram { message: Message::Kafka(Frame { body: Body::Request(request), .. }), .. } => {
+                self.unsent.push(request);
+                match self.conn {
+                    None => self.conn = Some(ctx.connect(self.to)),
+                    Some(conn) => self.flush(ctx, conn),
+                }
+            }
+            Input::Opened { conn } => self.flush(ctx, conn),
+            Input::Message { conn, message: Message::Kafka(Frame { correlation, body, .. }) } => match body {
+                Body::Response(response) => self.heard.push((ctx.now, response)),
+                Body::Request(Request::ApiVersions) => {
+                    ctx.send(conn, Message::Kafka(Frame::response(correlation, Response::ApiVersions)));
+                }
+                Body::Request(request) => {
+                    self.asked.push((ctx.now, request));
+                    if let Some(answer) = self.answers.pop_front() {
+                        ctx.send(conn, Message::Kafka(Frame::response(correlation, answer)));
+                    }
+                }
+            },
+            _ => {}
+        }
+    }
+
+    fn flush(&mut self, ctx: &mut Ctx<'_>, conn: ConnId) {
+        for request in self.unsent.drain(..) {
+            self.correlation += 1;
+            let frame = Frame::request(self.correlation, request);
+            ctx.send(conn, Message::Kafka(frame));
+        }
+    }
+}
+
+/// A conversation with the controller and nothing else. A datagram makes it ask.
+#[derive(Clone, Debug, Hash)]
+struct Asker {
+    channel: ToController,
+    /// The one that is known to be active.
+    controller: Option<(BrokerId, Address)>,
+    answers: Vec<Response>,
+}
+
+impl Asker {
+    fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
+        let answer = match input {
+            Input::Datagram { message: Message::Kafka(Frame { body: Body::Request(request), .. }), .. } => {
+                self.channel.ask(ctx, request);
+                None
+            }
+            Input::Opened { conn } => self.channel.on_input(ctx, ConnInput::Opened(conn)),
+            Input::Closed { conn, reason } => self.channel.on_input(ctx, ConnInput::Closed(conn, reason)),
+            Input::Message { conn, message: Message::Kafka(frame) } => {
+                self.channel.on_input(ctx, ConnInput::Frame(conn, frame))
+            }
+            Input::Timer { timer: Timer::Kafka(KafkaTimer::Channel(timer)), .. } => {
+                self.channel.on_channel_timer(ctx, timer.kind);
+                None
+            }
+            Input::Timer { timer: Timer::Kafka(KafkaTimer::Broker(_)), .. } => {
+                self.channel.on_lookup_timer();
+                None
+            }
+            _ => None,
+        };
+        self.answers.extend(answer);
+        self.channel.pump(ctx, || self.controller);
+    }
+}
+
+#[derive(Clone, Debug, Hash)]
+#[expect(clippy::large_enum_variant, reason = "a handful of them exist in a test")]
+enum Actor {
+    Broker(Broker),
+    Peer(Peer),
+    Asker(Asker),
+}
+
+impl Process for Actor {
+    type Message = Message;
+    type Timer = Timer;
+
+    fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
+        match self {
+            Self::Broker(broker) => broker.on_input(input, ctx),
+            Self::Peer(peer) => peer.on_input(input, ctx),
+            Self::Asker(asker) => asker.on_input(input, ctx),
+        }
+    }
+
+    fn crash(&mut self, loss: Loss, random: &mut Random) -> bool {
+        if let Self::Broker(broker) = self { broker.crash(loss, random) } else { false }
+    }
+
+    fn fold_state(&self, into: &mut Fingerprint) {
+        self.hash(into);
+    }
+}
+
+type Stage = Harness<Cast<Actor>>;
+
+fn kafka_address(process: u16) -> Address {
+    Address { process: ProcessId(process), port: KAFKA_PORT }
+}
+
+fn addresses(brokers: &[(i32, u16)]) -> Addresses {
+    Arc::new(brokers.iter().map(|(id, process)| (BrokerId(*id), kafka_address(*process))).collect::<BTreeMap<_, _>>())
+}
+
+fn peer(to: u16) -> Cast<Actor> {
+    Cast::Subject(Actor::Peer(Peer {
+        to: kafka_address(to),
+        conn: None,
+        correlation: 0,
+        unsent: Vec::new(),
+        heard: Vec::new(),
+        asked: Vec::new(),
+        answers: VecDeque::new(),
+    }))
+}
+
+fn spec(id: i32) -> BrokerSpec {
+    let config = BrokerConfig { broker_id: id, ..BrokerConfig::default() };
+    BrokerSpec {
+        config: config.into(),
+        zookeeper: [server_address(0)].into(),
+        addresses: addresses(&[(id, 1)]),
+        racks: Racks::default(),
+        defects: Defects::NONE,
+        release: None,
+        quorum: None,
+    }
+}
+
+/// ZooKeeper (0), broker 5 (1), a peer of it (2).
+fn broker_stage(conduct: Conduct) -> Stage {
+    let broker = Cast::Subject(Actor::Broker(Broker::new(spec(5))));
+    Harness::new(vec![Cast::Server(ScriptedServer::new(conduct)), broker, peer(1)])
+}
+
+fn run_ms(stage: &mut Stage, ms: u64) {
+    stage.run_for(Span::from_ms(ms));
+}
+
+fn tell(stage: &mut Stage, process: u16, request: Request) {
+    let message = Message::Kafka(Frame::request(0, request));
+    stage.input(process, Input::Datagram { from: ProcessId(process), message });
+}
+
+fn heard(stage: &mut Stage, process: u16) -> Vec<(Instant, Response)> {
+    let Actor::Peer(peer) = stage.process_mut(process).subject_mut() else { panic!("no peer") };
+    std::mem::take(&mut peer.heard)
+}
+
+fn peer_mut(stage: &mut Stage, process: u16) -> &mut Peer {
+    let Actor::Peer(peer) = stage.process_mut(process).subject_mut() else { panic!("no peer") };
+    peer
+}
+
+fn update(controller: i32, controller_epoch: i32, broker_epoch: i64, live: &[i32]) -> UpdateMetadataRequest {
+    UpdateMetadataRequest {
+        controller: BrokerId(controller),
+        controller_epoch,
+        broker_epoch,
+        live_brokers: live.iter().map(|id| BrokerId(*id)).collect(),
+        partitions: Vec::new(),
+    }
+}
+
+fn exits(stage: &Stage) -> Vec<(u64, &str)> {
+    let exits = stage.observed.iter().filter_map(|observed| match &observed.what {
+        Observation::Down { cause: DownCause::Exited(reason), .. } => Some((observed.at.as_ms(), &**reason)),
+        _ => None,
+    });
+    exits.collect()
+}
+
+fn broker_epochs(stage: &Stage) -> Vec<i64> {
+    let epochs = stage.observed.iter().filter_map(|observed| match observed.what {
+        Observation::Registered { broker_epoch, .. } => Some(broker_epoch),
+        _ => None,
+    });
+    epochs.collect()
+}
+
+#[test]
+fn start_up_gives_up_without_zookeeper_and_while_its_former_registration_stands() {
+    let mut stage = broker_stage(Conduct::HangUp);
+    run_ms(&mut stage, 17_999);
+    assert_eq!(exits(&stage), []);
+    run_ms(&mut stage, 1);
+    assert_eq!(exits(&stage), [(18_000, "ZooKeeperClientTimeoutException")]);
+
+    stage.process_mut(0).server().conduct = Conduct::Serve;
+    stage.restart(1);
+    run_ms(&mut stage, 2_000);
+    assert_eq!(broker_epochs(&stage).len(), 1, "registered");
+    let nodes = &stage.process_mut(0).server().nodes;
+    assert!(super::super::znode::PERSISTENT_PATHS.iter().all(|path| nodes.contains_key(*path)));
+    tell(&mut stage, 2, Request::Metadata { topics: None, allow_auto_topic_creation: false });
+    run_ms(&mut stage, 10);
+    assert_eq!(heard(&mut stage, 2).len(), 1, "it serves");
+
+    // Dead and back before its session is: fatal, as often as the supervisor tries.
+    stage.crash(1, Loss::Memory);
+    stage.restart(1);
+    run_ms(&mut stage, 2_000);
+    assert_eq!(exits(&stage)[1..].iter().map(|(_, why)| *why).collect::<Vec<_>>(), ["registration failed"]);
+    let owner: SessionId = stage.process_mut(0).server().nodes["/brokers/ids/5"].1.ephemeral_owner;
+    stage.process_mut(0).server().end(owner);
+    stage.restart(1);
+    run_ms(&mut stage, 2_000);
+    assert_eq!(broker_epochs(&stage).len(), 2);
+}
+
+#[test]
+fn a_broker_registers_again_after_its_session_expired_and_serves_meanwhile() {
+    let mut stage = broker_stage(Conduct::Serve);
+    run_ms(&mut stage, 2_000);
+    let first = stage.process_mut(0).server().nodes["/brokers/ids/5"].1.ephemeral_owner;
+    stage.process_mut(0).server().end(first);
+    stage.process_mut(0).server().conduct = Conduct::HangUp;
+    run_ms(&mut stage, 30_000);
+    tell(&mut stage, 2, Request::Metadata { topics: None, allow_auto_topic_creation: false });
+    run_ms(&mut stage, 10);
+    assert_eq!((heard(&mut stage, 2).len(), broker_epochs(&stage).len()), (1, 1));
+    stage.process_mut(0).server().conduct = Conduct::Expire;
+    run_ms(&mut stage, 10_000);
+    assert_eq!(broker_epochs(&stage).len(), 2);
+    assert_ne!(stage.process_mut(0).server().nodes["/brokers/ids/5"].1.ephemeral_owner, first);
+}
+
+/// When a broker has closed its logs that is told to stop at 2 s and reaches neither ZooKeeper nor the controller.
+fn closes_its_logs_at(release: &str) -> Option<u64> {
+    let release = Some(KafkaRelease::parse(release).expect("a release"));
+    let spec = BrokerSpec { addresses: addresses(&[(5, 1), (8, 2)]), release, ..spec(5) };
+    let broker = Cast::Subject(Actor::Broker(Broker::new(spec)));
+    let mut stage = Harness::new(vec![Cast::Server(ScriptedServer::new(Conduct::Serve)), broker, peer(1)]);
+    run_ms(&mut stage, 2_000);
+    let epoch = broker_epochs(&stage)[0];
+    tell(&mut stage, 2, Request::UpdateMetadata(update(8, 1, epoch, &[5, 8]).into()));
+    run_ms(&mut stage, 10);
+    stage.hold(0, 1);
+    stage.input(1, Input::Terminate);
+    run_ms(&mut stage, 200_000);
+    let closed = stage.observed.iter().find(|observed| matches!(observed.what, Observation::LogsClosed { .. }));
+    closed.map(|observed| observed.at.as_ms())
+}
+
+#[test]
+fn without_zookeeper_a_broker_stops_cleanly_once_the_controller_has_been_asked_in_vain() {
+    // Three attempts of `request.timeout.ms`, and two pauses of 5 s.
+    let closed = closes_its_logs_at("3.0.0").expect("it closes its logs");
+    assert!((102_010..102_050).contains(&closed), "{closed}");
+    assert_eq!(closes_its_logs_at("2.8.2"), None, "it asks ZooKeeper who is controller");
+}
+
+#[test]
+fn control_requests_of_stale_controllers_and_to_former_lives_are_refused() {
+    let mut stage = broker_stage(Conduct::Serve);
+    run_ms(&mut stage, 2_000);
+    let epoch = broker_epochs(&stage)[0];
+    let fine = ErrorCode::None;
+    let sequence = [
+        (5, epoch, fine),
+        (4, epoch, ErrorCode::StaleControllerEpoch),
+        (5, epoch, fine),
+        (6, epoch - 1, ErrorCode::StaleBrokerEpoch),
+        (5, epoch + 1, fine),
+        (7, -1, fine),
+        (6, epoch, ErrorCode::StaleControllerEpoch),
+        (6, epoch - 1, ErrorCode::StaleBrokerEpoch),
+    ];
+    let mut known = 0;
+    for (controller_epoch, broker_epoch, expected) in sequence {
+        let controller = BrokerId(8);
+        let requests = [
+            Request::UpdateMetadata(update(8, controller_epoch, broker_epoch, &[5]).into()),
+            Request::LeaderAndIsr(Arc::new(LeaderAndIsrRequest {
+                controller,
+                controller_epoch,
+                broker_epoch,
+                live_leaders: vec![],
+                partitions: vec![],
+            })),
+            Request::StopReplica(Arc::new(StopReplicaRequest {
+                controller,
+                controller_epoch,
+                broker_epoch,
+                partitions: vec![],
+            })),
+        ];
+        for request in requests {
+            tell(&mut stage, 2, request);
+            run_ms(&mut stage, 10);
+            let error = match heard(&mut stage, 2).pop().expect("each is answered").1 {
+                Response::UpdateMetadata { error } => error,
+                Response::LeaderAndIsr { error, .. } | Response::StopReplica { error, .. } => error,
+                other => panic!("{other:?}"),
+            };
+            assert_eq!(error, expected, "controller epoch {controller_epoch}, broker epoch {broker_epoch}");
+            let Some(Observation::ControlRequest { known_controller_epoch, known_broker_epoch, applied, .. }) =
+                stage.observed.iter().map(|o| &o.what).rfind(|w| matches!(w, Observation::ControlRequest { .. }))
+            else {
+                panic!("each is observed")
+            };
+            assert_eq!((*known_controller_epoch, *known_broker_epoch, *applied), (known, epoch, expected == fine));
+            known = if expected == fine { controller_epoch } else { known };
+        }
+    }
+}
+
+#[test]
+fn requests_of_a_connection_are_handled_one_after_the_other() {
+    let mut connections = Connections::default();
+    let origin = |correlation| Origin { conn: ConnId(1), correlation };
+    assert_eq!(connections.arrived(origin(1), Request::InitProducerId), None, "not accepted");
+    connections.accept(ConnId(1));
+    assert_eq!(connections.arrived(origin(1), Request::InitProducerId), Some(Request::InitProducerId));
+    assert_eq!(
+        connections.arrived(origin(2), Request::Metadata { topics: None, allow_auto_topic_creation: false }),
+        None
+    );
+    assert_eq!(connections.answered(origin(2)), None, "that is not the one being handled");
+    assert_eq!(
+        connections.answered(origin(1)),
+        Some((origin(2), Request::Metadata { topics: None, allow_auto_topic_creation: false }))
+    );
+    assert_eq!(connections.answered(origin(2)), None);
+    assert_eq!(connections.arrived(origin(3), Request::InitProducerId), Some(Request::InitProducerId));
+    assert_eq!((connections.remove(ConnId(1)), connections.remove(ConnId(1))), (true, false));
+}
+
+#[test]
+fn the_channel_keeps_its_controller_until_it_fails() {
+    let asker = Asker {
+        channel: ToController::new(ALLOCATE_PRODUCER_IDS, &BrokerConfig::default(), None),
+        controller: None,
+        answers: Vec::new(),
+    };
+    let mut stage: Stage = Harness::new(vec![Cast::Subject(Actor::Asker(asker)), peer(0), peer(0)]);
+    let name = |stage: &mut Stage, controller| {
+        let Actor::Asker(asker) = stage.process_mut(0).subject_mut() else { panic!("no asker") };
+        asker.controller = Some(controller);
+    };
+    let asked = |stage: &mut Stage| {
+        [1, 2].map(|id| peer_mut(stage, id).asked.iter().map(|(at, _)| at.as_ms()).collect::<Vec<_>>())
+    };
+    let request = || Request::AllocateProducerIds { broker: BrokerId(1), broker_epoch: 1 };
+    tell(&mut stage, 0, request());
+    run_ms(&mut stage, 1_000);
+    assert!(asked(&mut stage).iter().all(Vec::is_empty), "nobody is known to be controller");
+    name(&mut stage, (BrokerId(8), kafka_address(1)));
+    run_ms(&mut stage, 4_000);
+    assert_eq!(asked(&mut stage), [vec![1_102], vec![]]);
+
+    // 8 is silent. That 9 is controller now matters only when the request has timed out.
+    name(&mut stage, (BrokerId(9), kafka_address(2)));
+    let refusal = |error| Response::AllocateProducerIds(Err(error));
+    peer_mut(&mut stage, 2).answers =
+        VecDeque::from([refusal(ErrorCode::NotController), refusal(ErrorCode::StaleBrokerEpoch)]);
+    run_ms(&mut stage, 26_000);
+    assert!(asked(&mut stage)[1].is_empty(), "not before 30 s");
+    run_ms(&mut stage, 2_000);
+    let [first, second] = asked(&mut stage);
+    assert_eq!((first.len(), second.len()), (1, 2), "NOT_CONTROLLER is no answer: it asks again");
+    assert!((40..=70).contains(&(second[1] - second[0])), "after the reconnect back-off: {second:?}");
+    let Actor::Asker(asker) = stage.process(0).subject() else { panic!("no asker") };
+    assert_eq!(asker.answers, [refusal(ErrorCode::StaleBrokerEpoch)]);
+    assert!(!asker.channel.is_busy());
+}

@@ -1,0 +1,45 @@
+//! A timer that is armed for the earliest of all moments asked for.
+
+use faultline_types::id::TimerId;
+use faultline_types::time::Instant;
+
+use super::{ClientId, ClientTimer, Wake};
+use crate::kafka::Timer as KafkaTimer;
+use crate::world::{Ctx, Timer};
+
+/// One timer of one kind. The owner calls [`Alarm::fired`] first when it fires, looks at what is due, and asks again.
+#[derive(Clone, Debug, Hash)]
+pub(in crate::kafka) struct Alarm {
+    timer: ClientTimer,
+    armed: Option<(TimerId, Instant)>,
+}
+
+impl Alarm {
+    pub(in crate::kafka) const fn new(client: ClientId, wake: Wake) -> Self {
+        Self { timer: ClientTimer::Wake(client, wake), armed: None }
+    }
+
+    /// Fires at `when` or earlier.
+    pub(in crate::kafka) fn at(&mut self, ctx: &mut Ctx<'_>, when: Instant) {
+        if let Some((id, armed)) = self.armed {
+            if armed <= when {
+                return;
+            }
+            ctx.cancel(id);
+        }
+        let id = ctx.set_timer(when - ctx.now, Timer::Kafka(KafkaTimer::Client(self.timer)));
+        self.armed = Some((id, when));
+    }
+
+    /// It fired.
+    pub(in crate::kafka) const fn fired(&mut self) {
+        self.armed = None;
+    }
+
+    /// It is not to fire.
+    pub(in crate::kafka) fn cancel(&mut self, ctx: &mut Ctx<'_>) {
+        if let Some((id, _)) = self.armed.take() {
+            ctx.cancel(id);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+//! `KafkaConsumer.endOffsets`, asked again and again as lag monitors do.
+
+use std::collections::BTreeMap;
+
+use faultline_types::id::BrokerId;
+use faultline_types::observation::Observation;
+
+use super::KafkaConsumer;
+use crate::kafka::client::network::Node;
+use crate::kafka::protocol::{ErrorCode, OffsetAnswer, OffsetQuery, OffsetSpec, Request};
+use crate::world::Ctx;
+
+impl KafkaConsumer {
+    /// Asks every leader to which a connection is ready for the ends of its partitions. Who is not there is asked next time.
+    pub fn ask_end_offsets(&mut self, ctx: &mut Ctx<'_>) {
+        let mut queries: BTreeMap<BrokerId, Vec<OffsetQuery>> = BTreeMap::new();
+        for index in 0..self.partitions.len() as u32 {
+            let Some(leader) = self.network.metadata.leader(index) else { continue };
+            queries.entry(leader).or_default().push(OffsetQuery {
+                partition: self.network.metadata.partition(index),
+                current_leader_epoch: Some(self.network.metadata.leadership(index).epoch),
+                at: OffsetSpec::Latest,
+                replica: None,
+            });
+        }
+        for (leader, queries) in queries {
+            if self.network.ready(ctx, leader) {
+                let correlation = self.network.send(ctx, Node::Broker(leader), Request::ListOffsets(queries));
+                self.end_questions.insert((leader, correlation));
+            }
+        }
+    }
+
+    /// The ends were told.
+    pub(super) fn on_ends(&mut self, ctx: &mut Ctx<'_>, answers: &[OffsetAnswer]) {
+        for answer in answers {
+            if answer.error == ErrorCode::None {
+                if let Some(index) = self.network.metadata.index(answer.partition) {
+                    self.partitions[index as usize].told_end = Some((ctx.now, answer.offset));
+                }
+                ctx.observe(Observation::EndOffset { partition: answer.partition, offset: answer.offset });
+            } else {
+                self.network.request_update();
+            }
+        }
+    }
+}

@@ -1,0 +1,224 @@
+//! `Metadata`: what a client knows of the cluster, and when it has to ask again.
+
+use std::sync::Arc;
+
+use faultline_types::id::{BrokerId, Topic, TopicPartition};
+use faultline_types::random::Random;
+use faultline_types::time::{Instant, Span};
+
+use super::backoff::Backoff;
+use crate::kafka::protocol::{CurrentLeader, ErrorCode, MetadataResponse};
+
+/// Who leads a partition, as far as the client knows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(in crate::kafka) struct Leadership {
+    /// The leader, if the newest view has one.
+    pub(in crate::kafka) leader: Option<BrokerId>,
+    /// Its epoch; -1 before any metadata has named the partition.
+    pub(in crate::kafka) epoch: i32,
+}
+
+/// The client's view of the cluster. Partitions are addressed by their position in the client's sorted list.
+#[derive(Clone, Debug, Hash)]
+pub(in crate::kafka) struct Metadata {
+    partitions: Arc<[TopicPartition]>,
+    topics: Option<Arc<[Topic]>>,
+    leaders: Vec<Leadership>,
+    /// Whether each partition is in the current snapshot. Its last seen epoch outlives a rebootstrap; this does not.
+    listed: Vec<bool>,
+    /// Whether the client follows the leader hints of KIP-951.
+    pub(in crate::kafka) follows_hints: bool,
+    nodes: Vec<BrokerId>,
+    controller: Option<BrokerId>,
+    backoff: Backoff,
+    /// What has to pass after the last refresh.
+    pause: Span,
+    /// Requests in a row that came to nothing.
+    failures: u32,
+    /// Answers in a row that told nothing new.
+    repeats: u32,
+    max_age: Span,
+    requested: bool,
+    last_refresh: Option<Instant>,
+    last_success: Option<Instant>,
+}
+
+impl Metadata {
+    /// Knows nothing and wants to. `partitions` are sorted; `all_topics` asks for every topic, not theirs alone.
+    pub(in crate::kafka) fn new(
+        partitions: Arc<[TopicPartition]>,
+        all_topics: bool,
+        backoff: Backoff,
+        max_age: Span,
+    ) -> Self {
+        let mut topics: Vec<Topic> = partitions.iter().map(|p| p.topic).collect();
+        topics.dedup();
+        Self {
+            leaders: vec![Leadership { leader: None, epoch: -1 }; partitions.len()],
+            listed: vec![false; partitions.len()],
+            follows_hints: true,
+            topics: (!all_topics).then(|| topics.into()),
+            partitions,
+            nodes: Vec::new(),
+            controller: None,
+            backoff,
+            pause: Span::ZERO,
+            failures: 0,
+            repeats: 0,
+            max_age,
+            requested: true,
+            last_refresh: None,
+            last_success: None,
+        }
+    }
+
+    /// The partition at an index.
+    pub(in crate::kafka) fn partition(&self, index: u32) -> TopicPartition {
+        self.partitions[index as usize]
+    }
+
+    /// The index of a partition, if the client has to do with it.
+    pub(in crate::kafka) fn index(&self, partition: TopicPartition) -> Option<u32> {
+        self.partitions.binary_search(&partition).ok().map(|at| at as u32)
+    }
+
+    /// Who leads.
+    pub(in crate::kafka) fn leadership(&self, index: u32) -> Leadership {
+        self.leaders[index as usize]
+    }
+
+    /// Who leads, if that broker is among the nodes of the last answer (`Cluster.leaderFor`).
+    pub(in crate::kafka) fn leader(&self, index: u32) -> Option<BrokerId> {
+        self.leaders[index as usize].leader.filter(|leader| self.nodes.contains(leader))
+    }
+
+    /// Whether any answer has named the partition.
+    pub(in crate::kafka) fn knows(&self, index: u32) -> bool {
+        self.leaders[index as usize].epoch >= 0
+    }
+
+    /// Whether the current snapshot lists the partition (`Cluster.partitionCountForTopic`).
+    pub(in crate::kafka) fn lists(&self, index: u32) -> bool {
+        self.listed[index as usize]
+    }
+
+    /// The brokers of the last answer; empty before the first.
+    pub(in crate::kafka) fn nodes(&self) -> &[BrokerId] {
+        &self.nodes
+    }
+
+    /// The controller of the last answer.
+    pub(in crate::kafka) fn controller(&self) -> Option<BrokerId> {
+        self.controller
+    }
+
+    /// What to ask for.
+    pub(in crate::kafka) fn topics(&self) -> Option<Vec<Topic>> {
+        self.topics.as_ref().map(|topics| topics.to_vec())
+    }
+
+    /// Asks for a refresh as soon as the back-off allows.
+    pub(in crate::kafka) const fn request_update(&mut self) {
+        self.requested = true;
+    }
+
+    /// Replaces the snapshot with the bootstrap servers: brokers, leaders and topics are gone (`Metadata.rebootstrap`).
+    pub(in crate::kafka) fn rebootstrap(&mut self) {
+        self.listed.fill(false);
+        self.nodes.clear();
+        self.controller = None;
+        self.leaders.iter_mut().for_each(|leadership| leadership.leader = None);
+        self.requested = true;
+    }
+
+    /// When the next request is due (`Metadata.timeToNextUpdate`).
+    pub(in crate::kafka) fn due(&self) -> Instant {
+        let allowed = self.last_refresh.map_or(Instant::ZERO, |at| at + self.pause);
+        let expires = match self.last_success {
+            Some(at) if !self.requested => at + self.max_age,
+            _ => Instant::ZERO,
+        };
+        allowed.max(expires)
+    }
+
+    /// A request goes out: what is asked for from now on needs another one.
+    pub(in crate::kafka) const fn asked(&mut self) {
+        self.requested = false;
+    }
+
+    /// The request came to nothing.
+    pub(in crate::kafka) fn failed(&mut self, now: Instant, random: &mut Random) {
+        self.last_refresh = Some(now);
+        self.failures = self.failures.saturating_add(1);
+        self.repeats = 0;
+        self.pause = self.backoff.after(self.failures, random);
+        self.requested = true;
+    }
+
+    /// An answer of another kind told of a newer leader epoch (`updateLastSeenEpochIfNewer`): until metadata follow, the
+    /// leader is unknown. Returns whether it was news.
+    pub(in crate::kafka) fn saw_epoch(&mut self, index: u32, epoch: i32) -> bool {
+        let leadership = &mut self.leaders[index as usize];
+        let newer = epoch > leadership.epoch;
+        if newer {
+            *leadership = Leadership { leader: None, epoch };
+            self.requested = true;
+        }
+        newer
+    }
+
+    /// Follows a leader hint if its epoch is newer (`Metadata.updatePartitionLeadership`). Returns whether it was.
+    pub(in crate::kafka) fn follow(&mut self, index: u32, hint: Option<CurrentLeader>) -> bool {
+        let is_news = |hint: &CurrentLeader| self.lists(index) && hint.leader_epoch > self.leadership(index).epoch;
+        let Some(CurrentLeader { leader, leader_epoch }) = hint.filter(|hint| self.follows_hints && is_news(hint))
+        else {
+            return false;
+        };
+        self.leaders[index as usize] = Leadership { leader: Some(leader), epoch: leader_epoch };
+        if !self.nodes.contains(&leader) {
+            self.nodes.push(leader);
+        }
+        true
+    }
+
+    /// Takes an answer; leader epochs move forward only. Returns the partitions whose leader or epoch changed.
+    pub(in crate::kafka) fn update(
+        &mut self,
+        now: Instant,
+        response: &MetadataResponse,
+        random: &mut Random,
+    ) -> Vec<u32> {
+        if response.brokers.is_empty() {
+            // `NetworkClient.handleSuccessfulResponse`: an answer without brokers is no answer.
+            self.failed(now, random);
+            return Vec::new();
+        }
+        // What is asked for because of its age need not be new.
+        let is_old = self.last_success.is_some_and(|at| now >= at + self.max_age);
+        self.repeats = if is_old { 1 } else { self.repeats.saturating_add(1) };
+        self.failures = 0;
+        (self.last_refresh, self.last_success) = (Some(now), Some(now));
+        let listed_changed = self.nodes != response.brokers;
+        self.nodes.clone_from(&response.brokers);
+        self.controller = response.controller;
+        let mut changed = Vec::new();
+        for told in &response.partitions {
+            let Some(index) = self.index(told.partition) else { continue };
+            // `Metadata.update`: as long as a partition has no leader, ask again.
+            self.requested |= told.error != ErrorCode::None;
+            self.listed[index as usize] = true;
+            let leadership = &mut self.leaders[index as usize];
+            let new = Leadership { leader: told.leader, epoch: told.leader_epoch };
+            if new.epoch > leadership.epoch || new.epoch < 0 {
+                self.repeats = 0;
+            }
+            if new.epoch >= leadership.epoch && (new != *leadership || listed_changed) {
+                *leadership = new;
+                changed.push(index);
+            }
+        }
+        self.requested |= !response.unknown_topics.is_empty();
+        self.pause = self.backoff.after(self.repeats, random);
+        changed
+    }
+}

@@ -1,0 +1,493 @@
+//! `NetworkClient`: the connections of a client to all brokers, and the metadata requests on them.
+
+use std::sync::Arc;
+
+use faultline_types::id::{Address, BrokerId};
+use faultline_types::time::{Instant, Span};
+
+use super::alarm::Alarm;
+use super::metadata::Metadata;
+use super::recovery::Recovery;
+use super::{ClientId, ClientTimer, Wake};
+use crate::kafka::channel::{Channel, ChannelEvent, ChannelId, ChannelLimits, ChannelTimer, ConnInput};
+use crate::kafka::protocol::{MetadataResponse, Request, Response};
+use crate::kafka::{Addresses, Timer as KafkaTimer};
+use crate::world::{Ctx, In, Message, Timer};
+
+/// Whom a client talks to. It has a connection for each.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(in crate::kafka) enum Node {
+    /// A broker.
+    Broker(BrokerId),
+    /// The broker that coordinates a consumer's group: a join may keep the connection busy for minutes.
+    Coordinator(BrokerId),
+    /// Whoever answers at a bootstrap server's address, by its position in the list.
+    Bootstrap(u16),
+}
+
+impl Node {
+    fn channel(self, client: ClientId) -> ChannelId {
+        match self {
+            Self::Broker(broker) => ChannelId::Client(client, broker),
+            Self::Coordinator(broker) => ChannelId::Coordinator(client, broker),
+            Self::Bootstrap(position) => ChannelId::Bootstrap(client, position),
+        }
+    }
+
+    /// Whether metadata with these brokers list the node. Without brokers they list the bootstrap servers.
+    fn is_among(self, brokers: &[BrokerId]) -> bool {
+        match self {
+            Self::Broker(broker) => brokers.contains(&broker),
+            Self::Bootstrap(_) => brokers.is_empty(),
+            Self::Coordinator(_) => false,
+        }
+    }
+
+    /// Which broker answers at a bootstrap server's address is nothing that a client knows.
+    fn broker(self) -> Option<BrokerId> {
+        match self {
+            Self::Broker(broker) | Self::Coordinator(broker) => Some(broker),
+            Self::Bootstrap(_) => None,
+        }
+    }
+}
+
+/// What happened on the network that its owner has to act on.
+#[derive(Clone, Debug)]
+pub(in crate::kafka) enum NetworkEvent {
+    /// An answer to one of the owner's requests.
+    Answer {
+        /// From where.
+        from: Node,
+        /// To which request.
+        correlation: u32,
+        /// What it says.
+        response: Response,
+    },
+    /// A connection is gone.
+    Lost {
+        /// Where to.
+        from: Node,
+        /// The owner's requests that will never be answered, oldest first.
+        failed: Vec<u32>,
+        /// Whether we closed it because a request took too long.
+        timed_out: bool,
+    },
+    /// The view of the cluster was renewed.
+    Metadata {
+        /// Partitions whose leader or epoch changed.
+        changed: Vec<u32>,
+        /// The whole answer.
+        response: Arc<MetadataResponse>,
+    },
+    /// The client has dropped its metadata and returned to the bootstrap servers: no partition has a leader.
+    Rebootstrapped,
+    /// Something may be possible that was not: look at what waits.
+    Nothing,
+}
+
+#[derive(Clone, Debug, Hash)]
+struct Link {
+    node: Node,
+    channel: Channel,
+    /// When it was last dialled.
+    dialled: Instant,
+}
+
+impl Link {
+    fn new(client: ClientId, node: Node, to: Address, limits: ChannelLimits, timeout: Span) -> Self {
+        let channel = Channel::new(node.channel(client), node.broker(), to, limits).discovering_versions(timeout);
+        Self { node, channel, dialled: Instant::ZERO }
+    }
+}
+
+fn bootstrap_links(
+    client: ClientId,
+    addresses: &Addresses,
+    limits: ChannelLimits,
+    timeout: Span,
+) -> impl Iterator<Item = Link> {
+    let links = addresses.values().enumerate();
+    links.map(move |(i, to)| Link::new(client, Node::Bootstrap(i as u16), *to, limits, timeout))
+}
+
+/// The connections of a client. After [`Network::start`], the owner hands in connection inputs, channel timers and
+/// [`Wake::Metadata`]. After each it sends what it has to send, and then calls [`Network::poll`], until that returns no event.
+#[derive(Clone, Debug, Hash)]
+pub(in crate::kafka) struct Network {
+    client: ClientId,
+    addresses: Addresses,
+    limits: ChannelLimits,
+    request_timeout: Span,
+    is_open: bool,
+    links: Vec<Link>,
+    alarm: Alarm,
+    in_progress: Option<(Node, u32)>,
+    recovery: Recovery,
+    /// The view of the cluster.
+    pub(in crate::kafka) metadata: Metadata,
+    /// Whether asking for a topic may create it.
+    pub(in crate::kafka) allow_auto_topic_creation: bool,
+}
+
+impl Network {
+    /// Not connected; knows the bootstrap servers.
+    pub(in crate::kafka) fn new(
+        client: ClientId,
+        addresses: Addresses,
+        limits: ChannelLimits,
+        request_timeout: Span,
+        metadata: Metadata,
+    ) -> Self {
+        let links = bootstrap_links(client, &addresses, limits, request_timeout).collect();
+        let alarm = Alarm::new(client, Wake::Metadata);
+        Self {
+            client,
+            addresses,
+            limits,
+            request_timeout,
+            is_open: false,
+            links,
+            alarm,
+            in_progress: None,
+            recovery: Recovery::default(),
+            metadata,
+            allow_auto_topic_creation: false,
+        }
+    }
+
+    /// The same with a way back to the bootstrap servers.
+    pub(in crate::kafka) fn recovering(self, recovery: Recovery) -> Self {
+        Self { recovery, ..self }
+    }
+
+    /// Says whether the name of its bootstrap servers leads to another cluster by now. It matters when it is looked up again.
+    pub(in crate::kafka) const fn name_leads_elsewhere(&mut self, elsewhere: bool) {
+        self.recovery.leads_elsewhere = elsewhere;
+    }
+
+    /// Begins to look for the cluster.
+    pub(in crate::kafka) fn start(&mut self, ctx: &mut Ctx<'_>) {
+        self.is_open = true;
+        self.maybe_update(ctx);
+    }
+
+    /// Closes everything; nothing will fire any more.
+    pub(in crate::kafka) fn shut(&mut self, ctx: &mut Ctx<'_>) {
+        self.is_open = false;
+        self.links.iter_mut().for_each(|link| link.channel.shut(ctx));
+        self.links.clear();
+        self.alarm.cancel(ctx);
+    }
+
+    /// Whether a request can be sent to the broker now. Dials if that is possible and has not been done.
+    pub(in crate::kafka) fn ready(&mut self, ctx: &mut Ctx<'_>, broker: BrokerId) -> bool {
+        self.ready_on(ctx, Node::Broker(broker))
+    }
+
+    /// The same for one of the connections to a broker. While metadata are due and have not been asked for, no connection is ready
+    /// (`NetworkClient.isReady`): a producer that always has something to send would otherwise never learn who leads.
+    pub(in crate::kafka) fn ready_on(&mut self, ctx: &mut Ctx<'_>, node: Node) -> bool {
+        if self.is_update_due(ctx.now) {
+            self.ask_for_metadata(ctx);
+        }
+        self.connect(ctx, node) && !self.is_update_due(ctx.now)
+    }
+
+    /// Whether an admin client can send a request to the broker now: its metadata hold nothing back (`AdminMetadataUpdater`).
+    pub(in crate::kafka) fn ready_for_admin(&mut self, ctx: &mut Ctx<'_>, broker: BrokerId) -> bool {
+        self.connect(ctx, Node::Broker(broker))
+    }
+
+    /// `DefaultMetadataUpdater.isUpdateDue`.
+    fn is_update_due(&self, now: Instant) -> bool {
+        self.is_open && self.in_progress.is_none() && self.metadata.due() <= now
+    }
+
+    fn connect(&mut self, ctx: &mut Ctx<'_>, node: Node) -> bool {
+        if let (None, Some(broker)) = (self.link(node), node.broker()) {
+            let Some(to) = self.addresses.get(&broker) else { return false };
+            self.links.push(Link::new(self.client, node, *to, self.limits, self.request_timeout));
+        }
+        self.dial(ctx, node)
+    }
+
+    /// Sends a request on a connection that is ready. Returns its correlation id.
+    pub(in crate::kafka) fn send(&mut self, ctx: &mut Ctx<'_>, to: Node, request: Request) -> u32 {
+        self.send_within(ctx, to, request, self.request_timeout)
+    }
+
+    /// Sends a request that has a time-out of its own.
+    pub(in crate::kafka) fn send_within(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        to: Node,
+        request: Request,
+        timeout: Span,
+    ) -> u32 {
+        let link = self.link(to).expect("a ready connection exists");
+        link.channel.send(ctx, request, timeout)
+    }
+
+    /// Closes a connection. What was asked on it will not be answered, and nobody is told.
+    pub(in crate::kafka) fn disconnect(&mut self, ctx: &mut Ctx<'_>, node: Node) {
+        if let Some(link) = self.link(node) {
+            link.channel.disconnect(ctx);
+        }
+    }
+
+    /// Sends a request that nobody answers on a connection that is ready.
+    pub(in crate::kafka) fn send_without_answer(&mut self, ctx: &mut Ctx<'_>, to: Node, request: Request) {
+        let link = self.link(to).expect("a ready connection exists");
+        link.channel.send_without_answer(ctx, request);
+    }
+
+    /// The node with the fewest requests under way that a request can be sent to now. If there is none, one is dialled.
+    pub(in crate::kafka) fn least_loaded_ready(&mut self, ctx: &mut Ctx<'_>) -> Option<Node> {
+        let node = self.least_loaded(ctx)?;
+        self.dial(ctx, node).then_some(node)
+    }
+
+    /// Wants new metadata as soon as the back-off allows. [`Network::poll`] asks for them.
+    pub(in crate::kafka) const fn request_update(&mut self) {
+        self.metadata.request_update();
+    }
+
+    /// Whether an input concerns this client: its timers, its connections.
+    pub(in crate::kafka) fn takes(&self, input: &In) -> bool {
+        match input {
+            In::Timer { timer: Timer::Kafka(KafkaTimer::Client(ClientTimer::Wake(client, _))), .. } => {
+                *client == self.client
+            }
+            In::Timer { timer: Timer::Kafka(KafkaTimer::Channel(timer)), .. } => {
+                self.links.iter().any(|link| link.node.channel(self.client) == timer.channel)
+            }
+            In::Opened { conn } | In::Closed { conn, .. } | In::Message { conn, .. } => {
+                self.links.iter().any(|link| link.channel.conn() == Some(*conn))
+            }
+            _ => false,
+        }
+    }
+
+    /// A connection input. Inputs of other kinds are ignored.
+    pub(in crate::kafka) fn on_input(&mut self, ctx: &mut Ctx<'_>, input: In) -> NetworkEvent {
+        let input = match input {
+            In::Opened { conn } => ConnInput::Opened(conn),
+            In::Closed { conn, reason } => ConnInput::Closed(conn, reason),
+            In::Message { conn, message: Message::Kafka(frame) } => ConnInput::Frame(conn, frame),
+            _ => return NetworkEvent::Nothing,
+        };
+        let Some(at) = self.links.iter().position(|link| link.channel.conn() == Some(input.conn())) else {
+            return NetworkEvent::Nothing;
+        };
+        let event = self.links[at].channel.on_input(ctx, input);
+        self.on_event(ctx, at, event)
+    }
+
+    /// A channel's timer fired.
+    pub(in crate::kafka) fn on_channel_timer(&mut self, ctx: &mut Ctx<'_>, timer: ChannelTimer) -> NetworkEvent {
+        let Some(at) = self.links.iter().position(|link| link.node.channel(self.client) == timer.channel) else {
+            return NetworkEvent::Nothing;
+        };
+        let event = self.links[at].channel.on_timer(ctx, timer.kind);
+        self.on_event(ctx, at, event)
+    }
+
+    /// [`Wake::Metadata`] fired.
+    pub(in crate::kafka) const fn on_metadata_timer(&mut self) {
+        self.alarm.fired();
+    }
+
+    fn on_event(&mut self, ctx: &mut Ctx<'_>, at: usize, event: ChannelEvent) -> NetworkEvent {
+        let from = self.links[at].node;
+        match event {
+            ChannelEvent::Response { correlation, response } => {
+                if self.in_progress == Some((from, correlation)) {
+                    return self.on_metadata(ctx, response);
+                }
+                NetworkEvent::Answer { from, correlation, response }
+            }
+            ChannelEvent::Disconnected { mut failed, timed_out } => {
+                if let Some((_, asked)) = self.in_progress.take_if(|(node, _)| *node == from) {
+                    failed.retain(|correlation| *correlation != asked);
+                    self.metadata.failed(ctx.now, ctx.random);
+                } else if self.is_update_due(ctx.now) {
+                    // `handleServerDisconnect`: with an update due, that was an attempt at one.
+                    self.metadata.failed(ctx.now, ctx.random);
+                }
+                // The disconnect may be the result of stale metadata.
+                self.request_update();
+                NetworkEvent::Lost { from, failed, timed_out }
+            }
+            ChannelEvent::Connected | ChannelEvent::MayReconnect | ChannelEvent::Nothing => NetworkEvent::Nothing,
+        }
+    }
+
+    fn on_metadata(&mut self, ctx: &mut Ctx<'_>, response: Response) -> NetworkEvent {
+        self.in_progress = None;
+        let Response::Metadata(response) = response else {
+            self.metadata.failed(ctx.now, ctx.random);
+            return NetworkEvent::Nothing;
+        };
+        let changed = self.metadata.update(ctx.now, &response, ctx.random);
+        if !response.brokers.is_empty() {
+            self.recovery.succeeded();
+        }
+        self.drop_bootstrap(ctx);
+        NetworkEvent::Metadata { changed, response }
+    }
+
+    /// Once the real nodes are known the bootstrap ones are used no more. The Java client leaves their connections to the
+    /// idle limit; closing them unused is the same to everyone but the kernel.
+    fn drop_bootstrap(&mut self, ctx: &mut Ctx<'_>) {
+        if self.metadata.nodes().is_empty() {
+            return;
+        }
+        self.links.retain_mut(|link| {
+            let keep = !matches!(link.node, Node::Bootstrap(_)) || link.channel.in_flight() > 0;
+            if !keep {
+                link.channel.shut(ctx);
+            }
+            keep
+        });
+    }
+
+    /// Keeps the metadata up to date. Returns the events of a rebootstrap, if one was due.
+    #[must_use]
+    pub(in crate::kafka) fn poll(&mut self, ctx: &mut Ctx<'_>) -> Vec<NetworkEvent> {
+        let events = if self.is_open && self.recovery.is_on() { self.recover(ctx) } else { Vec::new() };
+        self.maybe_update(ctx);
+        events
+    }
+
+    /// Sends a metadata request if one is due and possible, sees to it that one will be otherwise
+    /// (`DefaultMetadataUpdater.maybeUpdate`).
+    fn maybe_update(&mut self, ctx: &mut Ctx<'_>) {
+        if !self.is_open || self.in_progress.is_some() {
+            return;
+        }
+        let due = self.metadata.due();
+        if due > ctx.now {
+            self.alarm.at(ctx, due);
+            return;
+        }
+        self.ask_for_metadata(ctx);
+    }
+
+    /// Without a node, or with one that is being dialled, the next event of a channel leads here again.
+    fn ask_for_metadata(&mut self, ctx: &mut Ctx<'_>) {
+        if self.recovery.is_on() {
+            self.recovery.tries(ctx.now);
+        }
+        if let Some(node) = self.least_loaded_ready(ctx) {
+            self.metadata.asked();
+            let topics = self.metadata.topics();
+            let allow_auto_topic_creation = self.allow_auto_topic_creation;
+            let correlation = self.send(ctx, node, Request::Metadata { topics, allow_auto_topic_creation });
+            self.in_progress = Some((node, correlation));
+        }
+    }
+
+    /// Looks up the bootstrap servers again if no broker can be asked, or has answered for too long.
+    fn recover(&mut self, ctx: &mut Ctx<'_>) -> Vec<NetworkEvent> {
+        let wants = self.is_update_due(ctx.now);
+        if wants {
+            self.recovery.tries(ctx.now);
+        }
+        let is_late = self.recovery.due().is_some_and(|due| due <= ctx.now);
+        let gives_up = is_late || wants && self.is_at_a_loss();
+        if !gives_up {
+            if let Some(due) = self.recovery.due() {
+                self.alarm.at(ctx, due);
+            }
+            return Vec::new();
+        }
+        if self.recovery.leads_elsewhere {
+            // Its next life is one in that cluster.
+            self.is_open = false;
+            ctx.exit("the name of its bootstrap servers leads to another cluster");
+            return Vec::new();
+        }
+        let mut events = if is_late { self.close_nodes(ctx) } else { Vec::new() };
+        events.push(NetworkEvent::Rebootstrapped);
+        self.recovery.restarted(ctx.now);
+        self.metadata.rebootstrap();
+        self.links.retain(|link| !matches!(link.node, Node::Bootstrap(_)) || !link.channel.is_idle());
+        let known: Vec<Node> = self.links.iter().map(|link| link.node).collect();
+        let anew = bootstrap_links(self.client, &self.addresses, self.limits, self.request_timeout);
+        self.links.extend(anew.filter(|link| !known.contains(&link.node)));
+        events
+    }
+
+    /// Closes the connections to all nodes of the metadata, which fails their requests in flight
+    /// (`NetworkClient.handleRebootstrap`). The connection to a group coordinator is not among them.
+    fn close_nodes(&mut self, ctx: &mut Ctx<'_>) -> Vec<NetworkEvent> {
+        let mut events = Vec::new();
+        for at in 0..self.links.len() {
+            if self.links[at].node.is_among(self.metadata.nodes()) {
+                let event = self.links[at].channel.disconnect(ctx);
+                events.push(self.on_event(ctx, at, event));
+            }
+        }
+        events
+    }
+
+    /// Whether no broker that it knows is connected, being dialled, or may be dialled now (`hasNodeAvailableOrConnectionReady`).
+    fn is_at_a_loss(&self) -> bool {
+        let nodes = self.metadata.nodes();
+        let is_of_use = |node: Node| {
+            let link = self.links.iter().find(|link| link.node == node);
+            link.is_none_or(|Link { channel, .. }| channel.conn().is_some() || channel.is_idle())
+        };
+        !nodes.is_empty() && !nodes.iter().any(|broker| is_of_use(Node::Broker(*broker)))
+    }
+
+    /// `NetworkClient.leastLoadedNode`: a connected node with the fewest requests under way, else one being dialled, else
+    /// the one whose last attempt is longest ago. The search begins at a random node.
+    fn least_loaded(&mut self, ctx: &mut Ctx<'_>) -> Option<Node> {
+        for broker in 0..self.metadata.nodes().len() {
+            let broker = self.metadata.nodes()[broker];
+            let node = Node::Broker(broker);
+            if self.link(node).is_none()
+                && let Some(to) = self.addresses.get(&broker)
+            {
+                self.links.push(Link::new(self.client, node, *to, self.limits, self.request_timeout));
+            }
+        }
+        let nodes = self.metadata.nodes();
+        if self.links.is_empty() {
+            return None;
+        }
+        let offset = ctx.random.below(self.links.len() as u64) as usize;
+        let (mut sendable, mut connecting, mut idle) = (None::<&Link>, None::<&Link>, None::<&Link>);
+        for link in
+            self.links.iter().cycle().skip(offset).take(self.links.len()).filter(|link| link.node.is_among(nodes))
+        {
+            let channel = &link.channel;
+            if channel.is_connected() {
+                let loaded = channel.in_flight();
+                if loaded < self.limits.max_in_flight && sendable.is_none_or(|best| loaded < best.channel.in_flight()) {
+                    sendable = Some(link);
+                }
+            } else if channel.conn().is_some() {
+                connecting = Some(link);
+            } else if channel.is_idle() && idle.is_none_or(|best| link.dialled < best.dialled) {
+                idle = Some(link);
+            }
+        }
+        sendable.or(connecting).or(idle).map(|link| link.node)
+    }
+
+    fn dial(&mut self, ctx: &mut Ctx<'_>, node: Node) -> bool {
+        let now = ctx.now;
+        let Some(link) = self.link(node) else { return false };
+        if link.channel.is_idle() {
+            link.dialled = now;
+        }
+        link.channel.ready(ctx)
+    }
+
+    fn link(&mut self, node: Node) -> Option<&mut Link> {
+        self.links.iter_mut().find(|link| link.node == node)
+    }
+}

@@ -1,0 +1,315 @@
+//! `KafkaProducer`: takes records, and says what came of each.
+//!
+//! The Java client has two threads: the application's, which may block in `send()`, and the sender. Here one value takes
+//! inputs; a blocked `send()` is [`Blocked`]. The owner calls [`KafkaProducer::run`] after each input and each send; the sender's
+//! round runs then: settle sequences, go on with the blocked `send()`, send what is ready.
+
+mod accumulator;
+mod application;
+mod batch;
+mod sender;
+mod transactions;
+
+use std::hash::Hash;
+use std::sync::Arc;
+
+use accumulator::Accumulator;
+use transactions::TransactionManager;
+
+pub use application::{Producer, ProducerSpec};
+
+use super::alarm::Alarm;
+use super::backoff::Backoff;
+use super::metadata::Metadata;
+use super::network::{Network, NetworkEvent};
+use super::recovery::Recovery;
+use super::{ClientSpec, ClientTimer, Wake};
+use crate::kafka::Timer as KafkaTimer;
+use crate::kafka::channel::ChannelLimits;
+use crate::kafka::config::{Acks, ProducerConfig};
+use crate::kafka::protocol::ErrorCode;
+use crate::world::{Ctx, In, Timer};
+use faultline_types::id::{BrokerId, TopicPartition, ValueId};
+use faultline_types::observation::Observation;
+use faultline_types::sorted_map::SortedMap;
+use faultline_types::time::{Instant, Span};
+
+/// Most bytes of a request and of a record (`max.request.size`, 1 MiB).
+const MAX_REQUEST_SIZE: u32 = 1_048_576;
+/// Idempotence holds up to this many requests under way (KIP-185); with more the default setting turns itself off.
+const MAX_IN_FLIGHT_FOR_IDEMPOTENCE: u32 = 5;
+
+/// What came of a record.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct SendResult {
+    /// Where to.
+    pub partition: TopicPartition,
+    /// Which.
+    pub value: ValueId,
+    /// Where it stands, as far as the broker told; or why nobody knows whether it stands anywhere.
+    pub outcome: Result<Option<u64>, ErrorCode>,
+}
+
+/// A `send()` that has not returned: it waits for metadata or memory.
+#[derive(Clone, Copy, Debug, Hash)]
+struct Blocked {
+    value: ValueId,
+    partition: u32,
+    size: u32,
+    for_memory: bool,
+}
+
+/// A producer.
+#[derive(Clone, Debug, Hash)]
+pub struct KafkaProducer {
+    spec: ClientSpec<ProducerConfig>,
+    idempotent: bool,
+    network: Network,
+    accumulator: Accumulator,
+    transactions: TransactionManager,
+    /// Requests under way: which batch of which partition is in them.
+    requests: SortedMap<(BrokerId, u32), Vec<(u32, u64)>>,
+    blocked: Option<Blocked>,
+    ready_alarm: Alarm,
+    delivery_alarm: Alarm,
+    block_alarm: Alarm,
+    retry_alarm: Alarm,
+    /// Records that were handed over and whose outcome is not known.
+    unfinished: u64,
+    /// What the owner has not taken yet, if it asks for results at all.
+    results: Option<Vec<SendResult>>,
+}
+
+impl KafkaProducer {
+    /// A producer that has not started. `creates_topics`: whether its metadata requests may create topics. A real producer's always
+    /// may; here nobody's do unless the workload says that topics come about this way.
+    pub fn new(spec: ClientSpec<ProducerConfig>, creates_topics: bool) -> Self {
+        let spec = spec.sorted();
+        let config = Arc::clone(&spec.config);
+        let idempotent = config.enable_idempotence
+            && config.acks == Acks::All
+            && config.retries > 0
+            && config.max_in_flight_requests_per_connection <= MAX_IN_FLIGHT_FOR_IDEMPOTENCE;
+        let mut network = new_network(&spec);
+        network.allow_auto_topic_creation = creates_topics;
+        Self {
+            idempotent,
+            network,
+            accumulator: Accumulator::new(spec.partitions.len(), &config),
+            transactions: TransactionManager::new(idempotent),
+            requests: SortedMap::default(),
+            blocked: None,
+            ready_alarm: Alarm::new(spec.number, Wake::Ready),
+            delivery_alarm: Alarm::new(spec.number, Wake::Delivery),
+            block_alarm: Alarm::new(spec.number, Wake::MaxBlock),
+            retry_alarm: Alarm::new(spec.number, Wake::Retry),
+            unfinished: 0,
+            results: None,
+            spec,
+        }
+    }
+
+    /// Keeps the outcome of each record for [`KafkaProducer::take_results`], as a callback of `send()` would get it.
+    #[must_use]
+    pub fn with_results(mut self) -> Self {
+        self.results = Some(Vec::new());
+        self
+    }
+
+    /// Behaves as a client before 3.7, which ignores the leader hints of newer brokers (KIP-951).
+    pub(in crate::kafka) const fn ignore_leader_hints(&mut self) {
+        self.network.metadata.follows_hints = false;
+    }
+
+    /// Says whether the name of its bootstrap servers leads to another cluster by now.
+    pub(super) const fn name_leads_elsewhere(&mut self, elsewhere: bool) {
+        self.network.name_leads_elsewhere(elsewhere);
+    }
+
+    /// Begins to look for the cluster.
+    pub fn start(&mut self, ctx: &mut Ctx<'_>) {
+        self.network.start(ctx);
+    }
+
+    /// Closes all connections without a word: what was not answered will not be (`close(Duration.ZERO)`).
+    pub fn close(&mut self, ctx: &mut Ctx<'_>) {
+        self.network.shut(ctx);
+        for alarm in [&mut self.ready_alarm, &mut self.delivery_alarm, &mut self.block_alarm, &mut self.retry_alarm] {
+            alarm.cancel(ctx);
+        }
+    }
+
+    /// The partitions that it writes to, sorted. Records are sent to a position in this list.
+    pub fn partitions(&self) -> &Arc<[TopicPartition]> {
+        &self.spec.partitions
+    }
+
+    /// What came of records since the last call.
+    pub fn take_results(&mut self) -> Vec<SendResult> {
+        self.results.as_mut().map(std::mem::take).unwrap_or_default()
+    }
+
+    /// Whether a `send()` has not returned; until it has, no other may be made.
+    pub fn is_blocked(&self) -> bool {
+        self.blocked.is_some()
+    }
+
+    /// Whether the outcome of every record that was handed over is known.
+    pub fn is_drained(&self) -> bool {
+        self.unfinished == 0
+    }
+
+    /// Whether an input is meant for this client, and not for another one of its process.
+    pub fn takes(&self, input: &In) -> bool {
+        self.network.takes(input)
+    }
+
+    /// `send()`: a record of `size` bytes for the partition at a position of [`KafkaProducer::partitions`].
+    pub fn send(&mut self, ctx: &mut Ctx<'_>, partition: u32, value: ValueId, size: u32) {
+        self.unfinished += 1;
+        ctx.observe(Observation::Send {
+            partition: self.network.metadata.partition(partition),
+            value,
+            acks: self.spec.config.acks,
+            idempotent: self.idempotent,
+            max_in_flight: self.spec.config.max_in_flight_requests_per_connection,
+        });
+        if size > MAX_REQUEST_SIZE || u64::from(size) > self.spec.config.buffer_memory {
+            self.refuse(ctx, partition, value, ErrorCode::MessageTooLarge);
+        } else if !self.try_append(ctx, Blocked { value, partition, size, for_memory: false }) {
+            self.block_alarm.at(ctx, ctx.now + Span::from_ms(self.spec.config.max_block_ms.into()));
+            if self.blocked.is_some_and(|blocked| blocked.for_memory) {
+                // `exhausted` in `RecordAccumulator.ready`: nobody lingers while somebody waits for memory.
+                for partition in self.accumulator.waited_until(Instant::MAX) {
+                    self.place(ctx, partition);
+                }
+            }
+        }
+    }
+
+    /// Gives a record to the accumulator, or remembers that `send()` is blocked.
+    fn try_append(&mut self, ctx: &mut Ctx<'_>, Blocked { value, partition, size, for_memory }: Blocked) -> bool {
+        // A call that waits for memory is past the wait for metadata, even if these have been dropped since.
+        let for_memory = for_memory || self.network.metadata.lists(partition);
+        if !for_memory {
+            // `KafkaProducer.waitOnMetadata`
+            self.network.request_update();
+        } else if self.accumulator.append(partition, value, size, ctx.now, ctx.wall).is_ok() {
+            self.delivery_alarm.at(ctx, ctx.now + self.delivery_timeout());
+            self.place(ctx, partition);
+            return true;
+        }
+        self.blocked = Some(Blocked { value, partition, size, for_memory });
+        false
+    }
+
+    /// Tries a blocked `send()` again.
+    fn unblock(&mut self, ctx: &mut Ctx<'_>) {
+        let may_go_on = |blocked: &mut Blocked| blocked.for_memory || self.network.metadata.lists(blocked.partition);
+        if let Some(blocked) = self.blocked.take_if(may_go_on)
+            && self.try_append(ctx, blocked)
+        {
+            self.block_alarm.cancel(ctx);
+        }
+    }
+
+    /// `send()` fails: the record never got into the accumulator.
+    fn refuse(&mut self, ctx: &mut Ctx<'_>, partition: u32, value: ValueId, error: ErrorCode) {
+        self.unfinished -= 1;
+        let partition = self.network.metadata.partition(partition);
+        self.keep_result(partition, value, Err(error));
+        ctx.observe(Observation::SendFail { partition, value, error });
+    }
+
+    fn keep_result(&mut self, partition: TopicPartition, value: ValueId, outcome: Result<Option<u64>, ErrorCode>) {
+        if let Some(results) = &mut self.results {
+            results.push(SendResult { partition, value, outcome });
+        }
+    }
+
+    fn delivery_timeout(&self) -> Span {
+        Span::from_ms(self.spec.config.delivery_timeout_ms.into())
+    }
+
+    /// Takes an input. Those that are not for it do nothing.
+    pub fn on_input(&mut self, ctx: &mut Ctx<'_>, input: In) {
+        let event = match input {
+            In::Timer { timer: Timer::Kafka(KafkaTimer::Client(ClientTimer::Wake(_, wake))), .. } => {
+                return self.on_wake(ctx, wake);
+            }
+            In::Timer { timer: Timer::Kafka(KafkaTimer::Channel(timer)), .. } => {
+                self.network.on_channel_timer(ctx, timer)
+            }
+            input => self.network.on_input(ctx, input),
+        };
+        self.on_network(ctx, event);
+    }
+
+    fn on_network(&mut self, ctx: &mut Ctx<'_>, event: NetworkEvent) {
+        match event {
+            NetworkEvent::Answer { from, correlation, response } => self.on_answer(ctx, from, correlation, response),
+            NetworkEvent::Lost { from, failed, timed_out } => self.on_lost(ctx, from, &failed, timed_out),
+            NetworkEvent::Metadata { changed, .. } => {
+                for partition in changed {
+                    if self.accumulator.is_placed(partition) {
+                        self.place(ctx, partition);
+                    }
+                }
+                for partition in self.accumulator.homeless() {
+                    self.place(ctx, partition);
+                }
+            }
+            NetworkEvent::Rebootstrapped => self.place_all(ctx),
+            NetworkEvent::Nothing => {}
+        }
+    }
+
+    fn on_wake(&mut self, ctx: &mut Ctx<'_>, wake: Wake) {
+        match wake {
+            Wake::Metadata => self.network.on_metadata_timer(),
+            Wake::Ready => {
+                self.ready_alarm.fired();
+                for partition in self.accumulator.waited_until(ctx.now) {
+                    self.place(ctx, partition);
+                }
+                if let Some(next) = self.accumulator.next_wait() {
+                    self.ready_alarm.at(ctx, next);
+                }
+            }
+            Wake::Delivery => {
+                self.delivery_alarm.fired();
+                self.expire(ctx);
+            }
+            Wake::MaxBlock => {
+                self.block_alarm.fired();
+                if let Some(Blocked { value, partition, .. }) = self.blocked.take() {
+                    self.refuse(ctx, partition, value, ErrorCode::RequestTimedOut);
+                }
+            }
+            Wake::Retry => {
+                self.retry_alarm.fired();
+                self.transactions.init = transactions::InitProducerId::Needed;
+            }
+            Wake::Group | Wake::Worker => {}
+        }
+    }
+}
+
+fn new_network(spec: &ClientSpec<ProducerConfig>) -> Network {
+    let config = &spec.config;
+    let ms = |ms: u32| Span::from_ms(ms.into());
+    let limits = ChannelLimits {
+        setup_timeout: ms(config.socket_connection_setup_timeout_ms),
+        setup_timeout_max: ms(config.socket_connection_setup_timeout_max_ms),
+        backoff: ms(config.reconnect_backoff_ms),
+        backoff_max: ms(config.reconnect_backoff_max_ms),
+        max_in_flight: config.max_in_flight_requests_per_connection as usize,
+        blocking: None,
+    };
+    let partitions = Arc::clone(&spec.partitions);
+    let backoff = Backoff::new(config.retry_backoff_ms, config.retry_backoff_max_ms);
+    let metadata = Metadata::new(partitions, false, backoff, ms(config.metadata_max_age_ms));
+    let recovery = Recovery::new(config.metadata_recovery_strategy, config.metadata_recovery_rebootstrap_trigger_ms);
+    Network::new(spec.number, Arc::clone(&spec.bootstrap), limits, ms(config.request_timeout_ms), metadata)
+        .recovering(recovery)
+}

@@ -1,0 +1,337 @@
+//! `Sender`: sends what is ready, and turns answers, time-outs and lost connections into outcomes.
+
+use std::sync::Arc;
+
+use faultline_types::defect::Defect;
+use faultline_types::id::BrokerId;
+use faultline_types::observation::Observation;
+use faultline_types::time::{Instant, Span};
+
+use super::accumulator::Place;
+use super::batch::ProducerBatch;
+use super::transactions::InitProducerId;
+use super::{KafkaProducer, MAX_REQUEST_SIZE};
+use crate::kafka::client::backoff::Backoff;
+use crate::kafka::client::errors::{is_definite_rejection, is_invalid_metadata};
+use crate::kafka::client::network::Node;
+use crate::kafka::config::Acks;
+use crate::kafka::protocol::{ErrorCode, ProduceRequest, ProduceResult, Request, Response};
+use crate::world::Ctx;
+
+impl KafkaProducer {
+    /// One round of the sender thread.
+    pub fn run(&mut self, ctx: &mut Ctx<'_>) {
+        if self.transactions.settle(&mut self.accumulator.partitions) {
+            self.place_all(ctx);
+        }
+        self.ask_for_identity(ctx);
+        if self.blocked.is_some() {
+            self.unblock(ctx);
+        }
+        let mut broker = self.accumulator.next_ready_broker(None);
+        while let Some(to) = broker {
+            self.send_to(ctx, to);
+            broker = self.accumulator.next_ready_broker(Some(to));
+        }
+        let events = self.network.poll(ctx);
+        if !events.is_empty() {
+            events.into_iter().for_each(|event| self.on_network(ctx, event));
+            self.run(ctx);
+        }
+    }
+
+    /// Finds out where a partition belongs now (`RecordAccumulator.ready`).
+    pub(super) fn place(&mut self, ctx: &mut Ctx<'_>, index: u32) {
+        let place = self.place_of(ctx.now, index, Span::from_ms(self.spec.config.linger_ms.into()));
+        self.accumulator.put(index, place);
+        match place {
+            Place::Homeless => self.network.request_update(),
+            Place::Waiting(until) => self.ready_alarm.at(ctx, until),
+            Place::Idle | Place::Ready(_) | Place::Stopped => {}
+        }
+    }
+
+    fn place_of(&self, now: Instant, index: u32, linger: Span) -> Place {
+        let partition = &self.accumulator.partitions[index as usize];
+        let Some(first) = partition.queue.front().filter(|_| !partition.muted) else { return Place::Idle };
+        let Some(leader) = self.network.metadata.leader(index) else { return Place::Homeless };
+        if self.transactions.must_wait(partition, first) {
+            return Place::Stopped;
+        }
+        let exhausted = self.blocked.is_some_and(|blocked| blocked.for_memory);
+        let pause = if first.attempts > 0 {
+            // A new leader is tried at once (KAFKA-15415).
+            let same_leader = first.sent_epoch == self.network.metadata.leadership(index).epoch;
+            if same_leader { first.pause } else { Span::ZERO }
+        } else if first.closed || exhausted || partition.queue.len() > 1 {
+            Span::ZERO
+        } else {
+            linger
+        };
+        let due = first.queued + pause;
+        if due > now { Place::Waiting(due) } else { Place::Ready(leader) }
+    }
+
+    /// Ends `linger.ms` for all partitions of a broker, since a request takes every batch that is not backing off
+    /// (`RecordAccumulator.drainBatchesForOneNode`).
+    fn stop_lingering(&mut self, now: Instant, broker: BrokerId) {
+        for index in self.accumulator.waited_until(Instant::MAX) {
+            if self.place_of(now, index, Span::ZERO) == Place::Ready(broker) {
+                self.accumulator.put(index, Place::Ready(broker));
+            }
+        }
+    }
+
+    /// After a change of identity or a rebootstrap, which may hold back what was ready as well.
+    pub(super) fn place_all(&mut self, ctx: &mut Ctx<'_>) {
+        for index in 0..self.accumulator.partitions.len() as u32 {
+            if self.accumulator.is_placed(index) {
+                self.place(ctx, index);
+            }
+        }
+    }
+
+    /// Sends requests to a broker while there is something to send and a slot for it.
+    fn send_to(&mut self, ctx: &mut Ctx<'_>, broker: BrokerId) {
+        while self.accumulator.has_ready(broker) && self.network.ready(ctx, broker) {
+            if self.spec.config.linger_ms > 0 {
+                self.stop_lingering(ctx.now, broker);
+            }
+            let (mut batches, mut names, mut size) = (Vec::with_capacity(1), Vec::with_capacity(1), 0);
+            // One batch per partition: a partition that was taken is placed again only after the request has gone.
+            while let Some(index) = self.accumulator.next_ready(broker, |partition| {
+                let next = partition.queue.front().map_or(0, |batch| batch.wire.size);
+                size == 0 || size + next <= MAX_REQUEST_SIZE
+            }) {
+                let Some(batch) = self.take_batch(index) else { continue };
+                size += batch.wire.size;
+                batches.push((self.network.metadata.partition(index), Arc::clone(&batch.wire)));
+                names.push((index, batch.serial));
+                self.accumulator.partitions[index as usize].in_flight.push_back(batch);
+            }
+            self.send_request(ctx, broker, batches, names);
+        }
+    }
+
+    fn take_batch(&mut self, index: u32) -> Option<ProducerBatch> {
+        let epoch = self.network.metadata.leadership(index).epoch;
+        let partition = &mut self.accumulator.partitions[index as usize];
+        let mut batch = partition.queue.pop_front()?;
+        self.transactions.assign(partition, &mut batch);
+        batch.closed = true;
+        batch.sent_epoch = epoch;
+        // KAFKA-3197 (T01): the defective producer counts on the connection's one request, which holds for as long as the
+        // partition's leader stays where it is.
+        let by_partition = !self.spec.defects.has(Defect::ReorderWithOneInFlight);
+        partition.muted = by_partition && self.spec.config.max_in_flight_requests_per_connection == 1;
+        Some(batch)
+    }
+
+    fn send_request(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        broker: BrokerId,
+        batches: Vec<(faultline_types::id::TopicPartition, Arc<crate::kafka::protocol::RecordBatch>)>,
+        names: Vec<(u32, u64)>,
+    ) {
+        if batches.is_empty() {
+            return;
+        }
+        let acks = self.spec.config.acks;
+        let timeout = Span::from_ms(self.spec.config.request_timeout_ms.into());
+        let request = Request::Produce(ProduceRequest { acks, timeout, batches });
+        let to = Node::Broker(broker);
+        if acks == Acks::None {
+            self.network.send_without_answer(ctx, to, request);
+            for (index, serial) in names {
+                self.complete(ctx, index, serial, ErrorCode::None, None);
+            }
+            return;
+        }
+        let correlation = self.network.send(ctx, to, request);
+        for &(index, _) in &names {
+            self.place(ctx, index);
+        }
+        self.requests.insert((broker, correlation), names);
+    }
+
+    /// An answer to one of our requests.
+    pub(super) fn on_answer(&mut self, ctx: &mut Ctx<'_>, from: Node, correlation: u32, response: Response) {
+        match response {
+            Response::Produce(results) => {
+                let Node::Broker(broker) = from else { return };
+                let Some(names) = self.requests.remove((broker, correlation)) else { return };
+                for (at, (index, serial)) in names.into_iter().enumerate() {
+                    // A partition that the response leaves out got no answer.
+                    let Some(result) = self.result_of(&results, at, index) else {
+                        self.complete(ctx, index, serial, ErrorCode::UnknownServerError, None);
+                        continue;
+                    };
+                    self.network.metadata.follow(index, result.current_leader);
+                    self.complete(ctx, index, serial, result.error, result.base_offset);
+                }
+            }
+            Response::InitProducerId(result) if self.transactions.init == InitProducerId::Asked(from, correlation) => {
+                match result {
+                    Ok((id, epoch)) => {
+                        self.transactions.initialized(&mut self.accumulator.partitions, id, epoch);
+                        self.place_all(ctx);
+                    }
+                    Err(_) => self.back_off_identity(ctx),
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// The result of the partition at `index`; most answers follow the request's order.
+    fn result_of(&self, results: &[ProduceResult], at: usize, index: u32) -> Option<ProduceResult> {
+        let partition = self.network.metadata.partition(index);
+        let same_place = results.get(at).filter(|result| result.partition == partition);
+        same_place.or_else(|| results.iter().find(|result| result.partition == partition)).copied()
+    }
+
+    /// A connection is gone, and with it the answers to these requests.
+    pub(super) fn on_lost(&mut self, ctx: &mut Ctx<'_>, from: Node, failed: &[u32], timed_out: bool) {
+        if let InitProducerId::Asked(node, _) = self.transactions.init
+            && node == from
+        {
+            self.back_off_identity(ctx);
+        }
+        let Node::Broker(broker) = from else { return };
+        let error = if timed_out { ErrorCode::RequestTimedOut } else { ErrorCode::NetworkException };
+        for correlation in failed {
+            for (index, serial) in self.requests.remove((broker, *correlation)).unwrap_or_default() {
+                self.complete(ctx, index, serial, error, None);
+            }
+        }
+    }
+
+    fn ask_for_identity(&mut self, ctx: &mut Ctx<'_>) {
+        if self.transactions.init == InitProducerId::Needed
+            && let Some(node) = self.network.least_loaded_ready(ctx)
+        {
+            let correlation = self.network.send(ctx, node, Request::InitProducerId);
+            self.transactions.init = InitProducerId::Asked(node, correlation);
+        }
+    }
+
+    fn back_off_identity(&mut self, ctx: &mut Ctx<'_>) {
+        self.transactions.init = InitProducerId::BackingOff;
+        self.retry_alarm.at(ctx, ctx.now + Span::from_ms(self.spec.config.retry_backoff_ms.into()));
+    }
+
+    /// `Sender.completeBatch`: success, another attempt, or failure. Batches that expired meanwhile are gone already.
+    fn complete(&mut self, ctx: &mut Ctx<'_>, index: u32, serial: u64, error: ErrorCode, offset: Option<u64>) {
+        let partition = &mut self.accumulator.partitions[index as usize];
+        partition.muted = false;
+        if let Some(mut batch) = partition.take_in_flight(serial) {
+            match error {
+                ErrorCode::None => self.succeed(ctx, index, batch, offset),
+                ErrorCode::MessageTooLarge if batch.wire.values.len() > 1 => self.split(ctx, index, batch),
+                _ if self.can_retry(ctx.now, index, &batch, error) => {
+                    batch.attempts += 1;
+                    batch.queued = ctx.now;
+                    let config = &self.spec.config;
+                    let backoff = Backoff::new(config.retry_backoff_ms, config.retry_backoff_max_ms);
+                    batch.pause = backoff.after(batch.attempts, ctx.random);
+                    batch.indefinite |= !is_definite_rejection(error);
+                    self.accumulator.partitions[index as usize].reenqueue(batch);
+                }
+                // The broker has it, but has forgotten where.
+                ErrorCode::DuplicateSequenceNumber => self.succeed(ctx, index, batch, None),
+                _ => {
+                    // With its attempts exhausted nobody knows whether the sequence was used.
+                    self.transactions.failed(index, batch.attempts < self.spec.config.retries);
+                    self.fail(ctx, index, batch, error);
+                }
+            }
+            if is_invalid_metadata(error) {
+                self.network.request_update();
+            }
+        }
+        self.place(ctx, index);
+    }
+
+    fn can_retry(&mut self, now: Instant, index: u32, batch: &ProducerBatch, error: ErrorCode) -> bool {
+        batch.created + self.delivery_timeout() > now
+            && batch.attempts < self.spec.config.retries
+            && error != ErrorCode::DuplicateSequenceNumber
+            && self.transactions.can_retry(index, &self.accumulator.partitions[index as usize], batch, error)
+    }
+
+    fn succeed(&mut self, ctx: &mut Ctx<'_>, index: u32, batch: ProducerBatch, offset: Option<u64>) {
+        self.transactions.completed(&mut self.accumulator.partitions[index as usize], &batch);
+        self.accumulator.release(batch.memory);
+        self.unfinished -= batch.wire.values.len() as u64;
+        let partition = self.network.metadata.partition(index);
+        let acks = self.spec.config.acks;
+        for (at, (value, handed_over)) in batch.wire.values.iter().zip(&batch.handed_over).enumerate() {
+            let offset = offset.map(|base| base + at as u64);
+            let latency = ctx.now - *handed_over;
+            self.keep_result(partition, *value, Ok(offset));
+            ctx.observe(Observation::SendOk { partition, value: *value, offset, acks, latency });
+        }
+    }
+
+    fn fail(&mut self, ctx: &mut Ctx<'_>, index: u32, batch: ProducerBatch, error: ErrorCode) {
+        self.accumulator.release(batch.memory);
+        self.unfinished -= batch.wire.values.len() as u64;
+        let partition = self.network.metadata.partition(index);
+        let definite = is_definite_rejection(error) && !batch.indefinite;
+        for &value in batch.wire.values.iter() {
+            self.keep_result(partition, value, Err(error));
+            ctx.observe(match definite {
+                true => Observation::SendFail { partition, value, error },
+                false => Observation::SendUnknown { partition, value, error },
+            });
+        }
+    }
+
+    /// `RecordAccumulator.splitAndReenqueue`: the halves go out on their own, and may be split again (KAFKA-8350).
+    fn split(&mut self, ctx: &mut Ctx<'_>, index: u32, batch: ProducerBatch) {
+        let serial = self.accumulator.next_serial();
+        let (mut first, mut second) = batch.split(serial);
+        (first.queued, second.queued) = (ctx.now, ctx.now);
+        let partition = &mut self.accumulator.partitions[index as usize];
+        // In this order the halves stay in order with sequences and without.
+        partition.reenqueue(second);
+        partition.reenqueue(first);
+    }
+
+    /// Fails every batch older than `delivery.timeout.ms`, in the queue or under way (`Sender.sendProducerData`).
+    pub(super) fn expire(&mut self, ctx: &mut Ctx<'_>) {
+        let timeout = self.delivery_timeout();
+        let mut next: Option<Instant> = None;
+        for index in 0..self.accumulator.partitions.len() as u32 {
+            let partition = &mut self.accumulator.partitions[index as usize];
+            let mut expired = Vec::new();
+            for (batches, under_way) in [(&mut partition.in_flight, true), (&mut partition.queue, false)] {
+                let mut at = 0;
+                while let Some(batch) = batches.get(at) {
+                    let deadline = batch.created + timeout;
+                    if deadline <= ctx.now {
+                        expired.extend(batches.remove(at).map(|batch| (batch, under_way)));
+                    } else {
+                        next = Some(next.map_or(deadline, |first| first.min(deadline)));
+                        at += 1;
+                    }
+                }
+            }
+            if expired.is_empty() {
+                continue;
+            }
+            for (batch, under_way) in expired {
+                if batch.attempts > 0 || under_way && !self.spec.defects.has(Defect::ExpiredUnderWay) {
+                    let partition = &mut self.accumulator.partitions[index as usize];
+                    self.transactions.mark_unresolved(index, partition, &batch);
+                }
+                self.fail(ctx, index, batch, ErrorCode::RequestTimedOut);
+            }
+            self.place(ctx, index);
+        }
+        if let Some(next) = next {
+            self.delivery_alarm.at(ctx, next);
+        }
+    }
+}

@@ -1,0 +1,238 @@
+//! `IncrementalCooperativeAssignor`: who runs which task (KIP-415).
+//!
+//! What a worker had that is gone is held back for a while, in case the worker returns. The assignor knows what was there by its own
+//! memory alone, which ends with its process; and a worker that comes back does so under a new name. So the only worker of a group
+//! that lost its membership for a moment waits for itself, while a new process gets everything at once.
+//!
+//! Connectors are not modelled, only their tasks.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_types::id::MemberId;
+use faultline_types::time::{Instant, Span};
+
+/// The tasks of each member.
+pub(super) type Shares = BTreeMap<MemberId, BTreeSet<u16>>;
+
+/// What the leader of a worker group remembers of its own decisions.
+#[derive(Clone, Debug, Default, Hash)]
+pub(super) struct Assignor {
+    previous: BTreeSet<u16>,
+    revoked: BTreeSet<u16>,
+    members: BTreeSet<MemberId>,
+    generation: Option<i32>,
+    /// Members that had nothing while lost tasks were held back.
+    candidates: BTreeSet<MemberId>,
+    /// When tasks that are held back are given away.
+    due: Option<Instant>,
+}
+
+/// What is to be decided.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Question<'a> {
+    pub(super) now: Instant,
+    /// How many tasks there are.
+    pub(super) tasks: u16,
+    /// What each member says that it runs.
+    pub(super) reported: &'a Shares,
+    /// The generation that is being formed.
+    pub(super) generation: i32,
+    /// The last generation whose assignment this worker got.
+    pub(super) completed: Option<i32>,
+    /// `scheduled.rebalance.max.delay.ms`. At 0 nothing is held back.
+    pub(super) max_delay: Span,
+    /// [`Defect::LostTasksForgotten`](faultline_types::defect::Defect::LostTasksForgotten)
+    pub(super) forgets: bool,
+}
+
+impl Assignor {
+    /// Divides the tasks. Members that have to give some up get them off their share now, and others get them in the rebalance
+    /// that follows. The second value is how long tasks are held back; the group is to meet again then.
+    pub(super) fn assign(&mut self, question: Question<'_>) -> (Shares, Option<Span>) {
+        let Question { reported, generation, .. } = question;
+        if self.generation != question.completed {
+            self.previous.clear();
+        }
+        let active: BTreeSet<u16> = reported.values().flatten().copied().collect();
+        // A revocation that was not followed is made again.
+        if !std::mem::take(&mut self.revoked).is_disjoint(&active) {
+            self.previous.clone_from(&active);
+        }
+        let mut new: BTreeSet<u16> =
+            (0..question.tasks).filter(|task| !self.previous.contains(task) && !active.contains(task)).collect();
+        let lost: BTreeSet<u16> = self.previous.difference(&active).copied().collect();
+        let mut shares = reported.clone();
+        let delay = self.handle_lost(question, &lost, &mut new, &mut shares);
+
+        let mut revoked = twice(reported);
+        if delay.is_none() {
+            revoked.extend(surplus(question.tasks, reported, &revoked));
+        }
+        for task in new {
+            give(&mut shares, task);
+        }
+        for share in shares.values_mut() {
+            share.retain(|task| !revoked.contains(task));
+        }
+        self.previous = shares.values().flatten().chain(&lost).copied().collect();
+        self.revoked = revoked;
+        self.members = reported.keys().copied().collect();
+        self.generation = Some(generation);
+        (shares, delay)
+    }
+
+    /// `handleLostAssignments`. Returns for how long what is lost is held back.
+    fn handle_lost(
+        &mut self,
+        question: Question<'_>,
+        lost: &BTreeSet<u16>,
+        new: &mut BTreeSet<u16>,
+        shares: &mut Shares,
+    ) -> Option<Span> {
+        let Question { now, reported, max_delay, forgets, .. } = question;
+        if lost.is_empty() {
+            self.forget_delay();
+            return None;
+        }
+        match self.due {
+            // Nobody has gone: somebody did not get its assignment.
+            None if self.members.iter().all(|member| reported.contains_key(member)) => {
+                new.extend(lost);
+                None
+            }
+            _ if max_delay == Span::ZERO && !forgets => {
+                new.extend(lost);
+                None
+            }
+            Some(due) if now >= due => {
+                let candidates: Vec<MemberId> =
+                    self.candidates.iter().filter(|member| shares.contains_key(member)).copied().collect();
+                if candidates.is_empty() {
+                    new.extend(lost);
+                }
+                for (task, member) in lost.iter().zip(candidates.iter().cycle()) {
+                    shares.entry(*member).or_default().insert(*task);
+                }
+                self.forget_delay();
+                None
+            }
+            due => {
+                let idle = shares.iter().filter(|(_, share)| share.is_empty());
+                self.candidates.extend(idle.map(|(member, _)| *member));
+                let due = *self.due.insert(due.unwrap_or(now + max_delay));
+                Some(due - now).filter(|delay| *delay > Span::ZERO)
+            }
+        }
+    }
+
+    fn forget_delay(&mut self) {
+        self.candidates.clear();
+        self.due = None;
+    }
+}
+
+/// Tasks that several members run: all of them are to stop.
+fn twice(reported: &Shares) -> BTreeSet<u16> {
+    let mut seen = BTreeSet::new();
+    reported.values().flatten().filter(|task| !seen.insert(**task)).copied().collect()
+}
+
+/// `performTaskRevocation`: what members have above the average if there are members without any task.
+fn surplus(tasks: u16, reported: &Shares, revoked: &BTreeSet<u16>) -> Vec<u16> {
+    let own = |share: &BTreeSet<u16>| -> Vec<u16> { share.difference(revoked).copied().collect() };
+    let shares: Vec<Vec<u16>> = reported.values().map(own).collect();
+    if shares.iter().all(Vec::is_empty) || !shares.iter().any(Vec::is_empty) {
+        return Vec::new();
+    }
+    let most = usize::from(tasks).div_ceil(shares.len());
+    shares.iter().flat_map(|share| share.iter().take(share.len().saturating_sub(most))).copied().collect()
+}
+
+/// Gives a task to the member with the fewest.
+fn give(shares: &mut Shares, task: u16) {
+    if let Some(share) = shares.values_mut().min_by_key(|share| share.len()) {
+        share.insert(task);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const DELAY: Span = Span::from_secs(300);
+
+    fn shares(of: &[(u64, &[u16])]) -> Shares {
+        of.iter().map(|(member, tasks)| (MemberId(*member), tasks.iter().copied().collect())).collect()
+    }
+
+    /// Asks once a generation, as a leader does that gets each of its own assignments. Then the delay, and whether it has the defect.
+    struct Leader(Assignor, i32, Span, bool);
+
+    impl Leader {
+        fn new() -> Self {
+            Self(Assignor::default(), 0, DELAY, false)
+        }
+
+        fn ask(&mut self, at: u64, tasks: u16, reported: &[(u64, &[u16])]) -> (Shares, Option<Span>) {
+            let completed = (self.1 > 0).then_some(self.1);
+            self.1 += 1;
+            let now = Instant::ZERO + Span::from_secs(at);
+            let reported = &shares(reported);
+            let (generation, max_delay, forgets) = (self.1, self.2, self.3);
+            self.0.assign(Question { now, tasks, reported, generation, completed, max_delay, forgets })
+        }
+    }
+
+    #[test]
+    fn a_worker_that_comes_back_under_a_new_name_waits_for_itself() {
+        let mut leader = Leader::new();
+        assert_eq!(leader.ask(0, 1, &[(1, &[])]), (shares(&[(1, &[0])]), None));
+        assert_eq!(leader.ask(50, 1, &[(2, &[])]), (shares(&[(2, &[])]), Some(DELAY)));
+        assert_eq!(leader.ask(100, 1, &[(2, &[])]), (shares(&[(2, &[])]), Some(Span::from_secs(250))));
+        assert_eq!(leader.ask(350, 1, &[(2, &[])]), (shares(&[(2, &[0])]), None));
+        // A new process remembers nothing, and gets its tasks at once.
+        assert_eq!(Leader::new().ask(50, 1, &[(2, &[])]), (shares(&[(2, &[0])]), None));
+    }
+
+    #[test]
+    fn what_a_lost_worker_had_goes_to_whoever_came_without_tasks() {
+        let mut leader = Leader::new();
+        assert_eq!(leader.ask(0, 4, &[(1, &[]), (2, &[])]), (shares(&[(1, &[0, 2]), (2, &[1, 3])]), None));
+        assert_eq!(leader.ask(20, 4, &[(1, &[0, 2])]), (shares(&[(1, &[0, 2])]), Some(DELAY)));
+        let back = leader.ask(60, 4, &[(1, &[0, 2]), (3, &[])]);
+        assert_eq!(
+            back,
+            (shares(&[(1, &[0, 2]), (3, &[])]), Some(Span::from_secs(260))),
+            "nothing is revoked meanwhile"
+        );
+        assert_eq!(leader.ask(320, 4, &[(1, &[0, 2]), (3, &[])]), (shares(&[(1, &[0, 2]), (3, &[1, 3])]), None));
+    }
+
+    #[test]
+    fn without_a_delay_lost_tasks_are_given_away_at_once() {
+        for forgets in [false, true] {
+            let mut leader = Leader(Assignor::default(), 0, Span::ZERO, forgets);
+            leader.ask(0, 2, &[(1, &[]), (2, &[])]);
+            let lost: &[u16] = if forgets { &[] } else { &[1] };
+            assert_eq!(leader.ask(20, 2, &[(1, &[0]), (3, &[])]), (shares(&[(1, &[0]), (3, lost)]), None));
+            // If the group meets for another reason, the delay of nothing is over.
+            assert_eq!(leader.ask(90, 2, &[(1, &[0]), (3, lost)]), (shares(&[(1, &[0]), (3, &[1])]), None));
+        }
+    }
+
+    #[test]
+    fn a_new_worker_gets_its_part_in_two_rebalances() {
+        let mut leader = Leader::new();
+        assert_eq!(leader.ask(0, 4, &[(1, &[])]), (shares(&[(1, &[0, 1, 2, 3])]), None));
+        assert_eq!(leader.ask(10, 4, &[(1, &[0, 1, 2, 3]), (2, &[])]), (shares(&[(1, &[2, 3]), (2, &[])]), None));
+        assert_eq!(leader.ask(11, 4, &[(1, &[2, 3]), (2, &[])]), (shares(&[(1, &[2, 3]), (2, &[0, 1])]), None));
+    }
+
+    #[test]
+    fn a_task_that_two_run_is_taken_from_both_and_given_anew() {
+        let mut leader = Leader::new();
+        leader.ask(0, 2, &[(1, &[]), (2, &[])]);
+        assert_eq!(leader.ask(9, 2, &[(1, &[0, 1]), (2, &[1])]).0, shares(&[(1, &[0]), (2, &[])]));
+        assert_eq!(leader.ask(10, 2, &[(1, &[0]), (2, &[])]), (shares(&[(1, &[0]), (2, &[1])]), None));
+    }
+}

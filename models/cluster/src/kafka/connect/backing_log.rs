@@ -1,0 +1,148 @@
+//! `KafkaBasedLog`: a topic that keeps what a worker must not forget. Who writes to it reads it from its start, and goes on reading.
+
+use std::hash::Hash;
+use std::sync::Arc;
+
+use faultline_types::id::{TopicPartition, ValueId};
+use faultline_types::time::{Instant, Span};
+
+use crate::kafka::client::{ClientSpec, Fetched, KafkaConsumer, KafkaProducer, Subscribed};
+use crate::kafka::config::{ConsumerConfig, ProducerConfig};
+use crate::world::{Ctx, In};
+
+/// How long an answer to the question for the log's end is waited for.
+const ASK_AGAIN: Span = Span::from_ms(500);
+
+/// Reads a topic from its start, and knows when it has read all that stood there.
+#[derive(Clone, Debug, Hash)]
+pub(super) struct LogReader {
+    consumer: KafkaConsumer,
+    partitions: Arc<[TopicPartition]>,
+    /// Since when somebody waits for the end, and when the leaders were last asked for it.
+    waits: Option<(Instant, Instant)>,
+}
+
+impl LogReader {
+    pub(super) fn new(spec: ClientSpec<ConsumerConfig>) -> Self {
+        let partitions = Arc::clone(&spec.partitions);
+        Self { consumer: KafkaConsumer::new(spec, &Subscribed::Manually).with_buffer(), partitions, waits: None }
+    }
+
+    pub(super) fn start(&mut self, ctx: &mut Ctx<'_>) {
+        self.consumer.start(ctx);
+    }
+
+    pub(super) fn close(&mut self, ctx: &mut Ctx<'_>) {
+        self.consumer.close(ctx);
+    }
+
+    /// `readToEnd`: from the first call on the end is looked for; true once all that stood there has been read. Whoever waits calls
+    /// again, at least once a second.
+    pub(super) fn is_read_to_end(&mut self, ctx: &mut Ctx<'_>) -> bool {
+        let (since, asked) = match self.waits {
+            Some((since, asked)) => (since, Some(asked)),
+            None => (ctx.now, None),
+        };
+        let told = |partition| self.consumer.told_end(partition).filter(|(told, _)| *told > since).map(|(_, end)| end);
+        let is_read = self.partitions.iter().all(|partition| {
+            let position = self.consumer.position(*partition);
+            told(*partition).is_some_and(|end| position.is_some_and(|position| position >= end))
+        });
+        if is_read {
+            self.waits = None;
+            return true;
+        }
+        let is_told = self.partitions.iter().all(|partition| told(*partition).is_some());
+        let asks = !is_told && asked.is_none_or(|asked| ctx.now >= asked + ASK_AGAIN);
+        if asks {
+            self.consumer.ask_end_offsets(ctx);
+        }
+        self.waits = Some((since, if asks { ctx.now } else { asked.unwrap_or(ctx.now) }));
+        false
+    }
+
+    /// What has come since the last call.
+    pub(super) fn take_records(&mut self) -> Vec<Fetched> {
+        self.consumer.take_records()
+    }
+
+    pub(super) fn takes(&self, input: &In) -> bool {
+        self.consumer.takes(input)
+    }
+
+    pub(super) fn on_input(&mut self, ctx: &mut Ctx<'_>, input: In) {
+        self.consumer.on_input(ctx, input);
+    }
+
+    /// To be called after each input, and when records were taken.
+    pub(super) fn run(&mut self, ctx: &mut Ctx<'_>) {
+        self.consumer.run(ctx);
+    }
+}
+
+/// A topic with its reader and its writer, which are given the same partitions.
+#[derive(Clone, Debug, Hash)]
+pub(super) struct BackingLog {
+    reader: LogReader,
+    writer: KafkaProducer,
+}
+
+impl BackingLog {
+    pub(super) fn new(reader: ClientSpec<ConsumerConfig>, writer: ClientSpec<ProducerConfig>) -> Self {
+        assert_eq!(reader.partitions, writer.partitions, "what is written is read");
+        Self { reader: LogReader::new(reader), writer: KafkaProducer::new(writer, false) }
+    }
+
+    pub(super) fn start(&mut self, ctx: &mut Ctx<'_>) {
+        self.reader.start(ctx);
+        self.writer.start(ctx);
+    }
+
+    pub(super) fn close(&mut self, ctx: &mut Ctx<'_>) {
+        self.reader.close(ctx);
+        self.writer.close(ctx);
+    }
+
+    /// See [`LogReader::is_read_to_end`].
+    pub(super) fn is_read_to_end(&mut self, ctx: &mut Ctx<'_>) -> bool {
+        self.reader.is_read_to_end(ctx)
+    }
+
+    /// Writes a record of `size` bytes to the partition at a position of the list. False if the producer takes nothing now: it waits for
+    /// metadata or memory.
+    pub(super) fn write(&mut self, ctx: &mut Ctx<'_>, partition: u32, value: ValueId, size: u32) -> bool {
+        let takes = !self.writer.is_blocked();
+        if takes {
+            self.writer.send(ctx, partition, value, size);
+        }
+        takes
+    }
+
+    /// Whether nothing is under way.
+    pub(super) fn is_written(&self) -> bool {
+        self.writer.is_drained()
+    }
+
+    /// What has come since the last call.
+    pub(super) fn take_records(&mut self) -> Vec<Fetched> {
+        self.reader.take_records()
+    }
+
+    pub(super) fn takes(&self, input: &In) -> bool {
+        self.reader.takes(input) || self.writer.takes(input)
+    }
+
+    pub(super) fn on_input(&mut self, ctx: &mut Ctx<'_>, input: In) {
+        if self.reader.takes(&input) {
+            self.reader.on_input(ctx, input);
+        } else {
+            self.writer.on_input(ctx, input);
+        }
+    }
+
+    /// To be called after each input, and when records were taken.
+    pub(super) fn run(&mut self, ctx: &mut Ctx<'_>) {
+        self.reader.run(ctx);
+        self.writer.run(ctx);
+    }
+}

@@ -1,0 +1,315 @@
+//! `MirrorCheckpointTask`: where consumer groups of the source would go on at the target.
+//!
+//! It reads the known points from the source, asks there for the positions of each group, and writes what they come to into a topic of
+//! the target. On request it also makes them the positions of the same groups there, as long as nobody reads.
+//!
+//! Only groups with committed offsets are translated. The connector looks for them at its start and then every
+//! `refresh.groups.interval.seconds` (`MirrorCheckpointConnector.findConsumerGroups`).
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::Hash;
+use std::sync::Arc;
+
+use faultline_types::defect::{Defect, Defects};
+use faultline_types::id::{Group, TopicPartition, ValueId};
+use faultline_types::kafka::connect::{SHIFT_BITS, UPSTREAM_BITS};
+use faultline_types::observation::Observation;
+use faultline_types::time::{Instant, Span};
+
+use super::ConnectConfig;
+use super::backing_log::{BackingLog, LogReader};
+use super::group_offsets::{Answer, GroupOffsets, Question};
+use super::offset_syncs::{OffsetSync, SyncStore};
+use crate::kafka::client::ClientSpec;
+use crate::kafka::config::ConsumerConfig;
+use crate::kafka::group::messages::{KeptPositions, Position};
+use crate::world::{Ctx, In};
+
+/// Bytes of a checkpoint: names of group and topic, offsets, metadata.
+const RECORD_SIZE: u32 = 200;
+
+/// How often it looks whether it has read what was written before.
+const LOOK: Span = Span::from_secs(1);
+
+/// What the task is to do.
+#[derive(Clone, Debug)]
+pub(super) struct CheckpointSpec {
+    /// The partitions, as the source calls them, with their copies; ascending.
+    pub(super) partitions: Vec<(TopicPartition, TopicPartition)>,
+    /// The groups of the source.
+    pub(super) groups: Arc<[Group]>,
+    /// See [`Surroundings::late_groups_read`](super::Surroundings::late_groups_read).
+    pub(super) late_groups_read: Option<Arc<[TopicPartition]>>,
+    pub(super) syncs: ClientSpec<ConsumerConfig>,
+    /// Where checkpoints are kept: one partition for each group, so that a record need not name it.
+    pub(super) log: BackingLog,
+    pub(super) source: GroupOffsets,
+    pub(super) target: GroupOffsets,
+}
+
+/// The task.
+#[derive(Clone, Debug, Hash)]
+pub(super) struct CheckpointTask {
+    defects: Defects,
+    partitions: Arc<[TopicPartition]>,
+    copies: Arc<[TopicPartition]>,
+    groups: Arc<[Group]>,
+    /// Groups that the connector has not found yet, and the partitions whose offsets would reveal them.
+    unknown: BTreeSet<Group>,
+    revealing: Arc<[TopicPartition]>,
+    /// When it looks for them next, and how often.
+    refresh_due: Option<Instant>,
+    refresh_every: Option<Span>,
+    /// By position in the list of partitions.
+    stores: BTreeMap<u32, SyncStore>,
+    syncs: LogReader,
+    log: BackingLog,
+    /// Whether it knows all points that were known when it started, without which it would translate by old ones (KAFKA-13659), and all
+    /// checkpoints that were written before (`CheckpointStore`, KAFKA-15905).
+    loaded: (bool, bool),
+    source: GroupOffsets,
+    target: GroupOffsets,
+    /// The last checkpoint of each group and partition: what it had read, and where that is at the target.
+    last: BTreeMap<(Group, TopicPartition), OffsetSync>,
+    /// When positions are translated next; unset while that goes on.
+    emit_due: Option<Instant>,
+    emit_every: Span,
+    /// Unset where groups are not synchronised.
+    sync: Option<(Instant, Span)>,
+}
+
+/// A known point as a record of its topic.
+pub(super) fn encode(partition: u32, sync: OffsetSync) -> ValueId {
+    let shift = sync.downstream.wrapping_sub(sync.upstream) & ((1 << SHIFT_BITS) - 1);
+    let upstream = sync.upstream & ((1 << UPSTREAM_BITS) - 1);
+    ValueId(u64::from(partition) << (UPSTREAM_BITS + SHIFT_BITS) | upstream << SHIFT_BITS | shift)
+}
+
+fn decode(ValueId(value): ValueId) -> (u32, OffsetSync) {
+    let upstream = value >> SHIFT_BITS & ((1 << UPSTREAM_BITS) - 1);
+    let shift = value & ((1 << SHIFT_BITS) - 1);
+    // The highest bit is the sign.
+    let downstream = match shift >> (SHIFT_BITS - 1) {
+        0 => upstream + shift,
+        _ => upstream.saturating_sub((1 << SHIFT_BITS) - shift),
+    };
+    ((value >> (UPSTREAM_BITS + SHIFT_BITS)) as u32, OffsetSync { upstream, downstream })
+}
+
+impl CheckpointTask {
+    pub(super) fn start(ctx: &mut Ctx<'_>, spec: CheckpointSpec, config: &ConnectConfig) -> Self {
+        let (partitions, copies): (Vec<_>, Vec<_>) = spec.partitions.into_iter().unzip();
+        let seconds = |seconds: u32| Span::from_secs(seconds.into());
+        let emit_every = seconds(config.emit_checkpoints_interval_seconds);
+        let sync_every = seconds(config.sync_group_offsets_interval_seconds);
+        let defects = spec.syncs.defects;
+        let is_hasty = defects.has(Defect::TranslateFromStaleSync);
+        let refresh_every = u32::try_from(config.refresh_groups_interval_seconds).ok();
+        let mut task = Self {
+            defects,
+            unknown: spec.groups.iter().filter(|_| spec.late_groups_read.is_some()).cloned().collect(),
+            revealing: spec.late_groups_read.unwrap_or_default(),
+            refresh_due: Some(ctx.now),
+            refresh_every: refresh_every.filter(|every| *every > 0 && config.refresh_groups_enabled).map(seconds),
+            partitions: partitions.into(),
+            copies: copies.into(),
+            groups: spec.groups,
+            stores: BTreeMap::new(),
+            syncs: LogReader::new(spec.syncs),
+            log: spec.log,
+            loaded: (is_hasty, is_hasty),
+            source: spec.source,
+            target: spec.target,
+            last: BTreeMap::new(),
+            emit_due: Some(ctx.now + emit_every),
+            emit_every,
+            sync: config.sync_group_offsets_enabled.then(|| (ctx.now + sync_every, sync_every)),
+        };
+        task.syncs.start(ctx);
+        task.log.start(ctx);
+        task.source.start(ctx);
+        task.target.start(ctx);
+        task
+    }
+
+    pub(super) fn close(&mut self, ctx: &mut Ctx<'_>) {
+        self.syncs.close(ctx);
+        self.log.close(ctx);
+        self.source.close(ctx);
+        self.target.close(ctx);
+    }
+
+    pub(super) fn takes(&self, input: &In) -> bool {
+        self.syncs.takes(input) || self.log.takes(input) || self.source.takes(input) || self.target.takes(input)
+    }
+
+    pub(super) fn on_input(&mut self, ctx: &mut Ctx<'_>, input: In) {
+        if self.syncs.takes(&input) {
+            self.syncs.on_input(ctx, input);
+        } else if self.log.takes(&input) {
+            self.log.on_input(ctx, input);
+        } else if self.source.takes(&input) {
+            self.source.on_input(ctx, input);
+        } else {
+            self.target.on_input(ctx, input);
+        }
+    }
+
+    /// Whether it reads the checkpoints that were written before it started, as the repairs of both defects have it.
+    fn recalls(&self) -> bool {
+        !self.defects.has(Defect::TranslateFromStaleSync) && !self.defects.has(Defect::RestartForgetsTranslation)
+    }
+
+    fn is_loaded(&self) -> bool {
+        self.loaded == (true, true)
+    }
+
+    /// When it has something to do that no input tells of.
+    pub(super) fn due(&self, now: Instant) -> Instant {
+        let emit = self.emit_due.unwrap_or(now + self.emit_every);
+        let others = [self.sync.map(|(sync, _)| sync), self.refresh_due.filter(|_| !self.unknown.is_empty())];
+        if self.is_loaded() { others.into_iter().flatten().fold(emit, Instant::min) } else { now + LOOK }
+    }
+
+    /// To be called after each input.
+    pub(super) fn run(&mut self, ctx: &mut Ctx<'_>) {
+        let forgets = self.defects.has(Defect::RestartForgetsTranslation) && !self.is_loaded();
+        for fetched in self.syncs.take_records() {
+            for (partition, sync) in fetched.values.iter().map(|value| decode(*value)) {
+                match self.stores.get_mut(&partition).filter(|_| !forgets) {
+                    Some(store) => store.insert(sync),
+                    None => drop(self.stores.insert(partition, SyncStore::new(sync))),
+                }
+            }
+        }
+        let recalls = self.recalls();
+        for fetched in self.log.take_records() {
+            let Some(group) = self.groups.get(usize::from(fetched.partition.partition)) else { continue };
+            // A group with checkpoints is in the task configuration, which outlives a restart.
+            self.unknown.remove(group);
+            for (partition, checkpoint) in fetched.values.iter().filter(|_| recalls).map(|value| decode(*value)) {
+                self.last.insert((group.clone(), self.partitions[partition as usize]), checkpoint);
+            }
+        }
+        if self.is_loaded() {
+            self.act(ctx);
+        } else {
+            let (syncs, checkpoints) = self.loaded;
+            self.loaded = (syncs || self.syncs.is_read_to_end(ctx), checkpoints || self.log.is_read_to_end(ctx));
+        }
+        self.syncs.run(ctx);
+        self.log.run(ctx);
+        self.source.run(ctx);
+        self.target.run(ctx);
+    }
+
+    fn act(&mut self, ctx: &mut Ctx<'_>) {
+        // Groups get what was translated before this moment: both go by the same clock, and this comes first.
+        if let Some((due, every)) = &mut self.sync
+            && ctx.now >= *due
+        {
+            *due = ctx.now + *every;
+            self.sync_groups();
+        }
+        if self.emit_due.is_some_and(|due| ctx.now >= due) {
+            self.emit_due = None;
+            for group in self.groups.iter().filter(|group| !self.unknown.contains(*group)) {
+                self.source.ask(group.clone(), Question::Read(Arc::clone(&self.partitions)));
+            }
+        }
+        if let Some(due) = self.refresh_due.take_if(|due| ctx.now >= *due) {
+            self.refresh_due = self.refresh_every.map(|every| (due + every).max(ctx.now + LOOK));
+            for group in &self.unknown {
+                self.source.ask(group.clone(), Question::Find(Arc::clone(&self.revealing)));
+            }
+        }
+        for answer in self.source.take_answers() {
+            match answer {
+                Answer::Read(group, positions) => self.emit(ctx, &group, &positions),
+                Answer::Found(group, true) => {
+                    // The task exists only since the first group, and waits before its first round.
+                    if self.unknown.len() == self.groups.len() {
+                        self.emit_due = Some(ctx.now + self.emit_every);
+                    }
+                    self.unknown.remove(&group);
+                }
+                Answer::Found(..) | Answer::Wrote(..) | Answer::Failed(_) => {}
+            }
+        }
+        // `MirrorCheckpointTask.poll` waits before each round, so that one that takes long puts all later ones off.
+        if self.emit_due.is_none() && self.source.is_idle() {
+            self.emit_due = Some(ctx.now + self.emit_every);
+        }
+        for answer in self.target.take_answers() {
+            match answer {
+                Answer::Read(group, positions) => self.write_positions(&group, &positions),
+                Answer::Wrote(group, outcome) => {
+                    ctx.observe(Observation::MirrorGroupSynced { group, refused: outcome.is_err() });
+                }
+                Answer::Found(..) | Answer::Failed(_) => {}
+            }
+        }
+    }
+
+    /// Writes the checkpoints of a group that are news (`checkpointIsMoreRecent`).
+    fn emit(&mut self, ctx: &mut Ctx<'_>, group: &Group, positions: &KeptPositions) {
+        let Some(place) = self.groups.iter().position(|known| known == group) else { return };
+        for (number, (partition, position)) in (0..).zip(positions.iter()) {
+            let Some(upstream) = position.map(|position| position.offset) else { continue };
+            let downstream = match self.stores.get(&number) {
+                Some(store) => store.translate(upstream, self.defects.has(Defect::LinearOffsetTranslation)),
+                None => self.defects.has(Defect::UntranslatedCheckpoint).then_some(upstream),
+            };
+            let passes = |downstream: &u64| *downstream > 0 || !self.defects.has(Defect::ZeroOffsetNotCheckpointed);
+            let Some(downstream) = downstream.filter(passes) else { continue };
+            let key = (group.clone(), *partition);
+            let is_news =
+                self.last.get(&key).is_none_or(|last| upstream < last.upstream || downstream > last.downstream);
+            let record = encode(number, OffsetSync { upstream, downstream });
+            if is_news && self.log.write(ctx, place as u32, record, RECORD_SIZE) {
+                self.last.insert(key, OffsetSync { upstream, downstream });
+                ctx.observe(Observation::MirrorCheckpoint {
+                    group: group.clone(),
+                    partition: *partition,
+                    upstream,
+                    downstream,
+                });
+            }
+        }
+    }
+
+    /// Looks where the groups with a checkpoint stand at the target (`refreshIdleConsumerGroupOffset`).
+    fn sync_groups(&mut self) {
+        // A round that goes on stands for this one.
+        if !self.target.is_idle() {
+            return;
+        }
+        let has_checkpoint = |group: &&Group| self.last.keys().any(|(known, _)| known == *group);
+        for group in self.groups.iter().filter(has_checkpoint) {
+            self.target.ask(group.clone(), Question::Read(Arc::clone(&self.copies)));
+        }
+    }
+
+    /// Moves a group forward to its checkpoints, never back (`syncGroupOffset`).
+    fn write_positions(&mut self, group: &Group, positions: &KeptPositions) {
+        let behind = |(partition, (copy, position)): (&TopicPartition, &(TopicPartition, Option<Position>))| {
+            let checkpoint = self.last.get(&(group.clone(), *partition))?;
+            let is_behind = position.is_none_or(|position| position.offset < checkpoint.downstream);
+            is_behind.then_some((*copy, Position { offset: checkpoint.downstream, leader_epoch: None }))
+        };
+        let offsets: Arc<[_]> = self.partitions.iter().zip(positions.iter()).filter_map(behind).collect();
+        if !offsets.is_empty() {
+            self.target.ask(group.clone(), Question::Write(offsets));
+        }
+    }
+}
+
+#[test]
+fn points_survive_being_records() {
+    for (upstream, downstream) in [(0, 0), (5, 2), (5, 9), ((1 << UPSTREAM_BITS) - 1, (1 << UPSTREAM_BITS) + 77)] {
+        let sync = OffsetSync { upstream, downstream };
+        for partition in [0, 7, super::MOST_PARTITIONS] {
+            assert_eq!(decode(encode(partition, sync)), (partition, sync));
+        }
+    }
+}

@@ -1,0 +1,455 @@
+//! A process of `connect-mirror-maker`: a worker of a flow, with its tasks.
+
+use std::collections::BTreeMap;
+use std::hash::Hash;
+use std::sync::Arc;
+
+use faultline_types::defect::{Defect, Defects};
+use faultline_types::fingerprint::Fingerprint;
+use faultline_types::id::{ClusterId, Group, MirrorTopic, Topic, TopicPartition};
+use faultline_types::observation::Observation;
+use faultline_types::process::{Loss, Process, TERMINATED};
+use faultline_types::random::Random;
+use faultline_types::time::{Instant, Span};
+
+use super::MirrorConfig;
+use super::Surroundings;
+use super::backing_log::BackingLog;
+use super::checkpoint_task::{CheckpointSpec, CheckpointTask};
+use super::group_offsets::GroupOffsets;
+use super::heartbeats::Heartbeats;
+use super::offset_syncs::SyncRule;
+use super::offsets::OffsetStore;
+use super::source_task::{SourceTask, TaskSpec};
+use super::worker_group::WorkerGroup;
+use crate::kafka::client::alarm::Alarm;
+use crate::kafka::client::{ClientId, ClientSpec, ClientTimer, KafkaConsumer, Subscribed, Wake};
+use crate::kafka::config::{ConsumerConfig, OffsetReset, ProducerConfig};
+use crate::kafka::kraft::rules::KraftRelease;
+use crate::kafka::{Addresses, Timer as KafkaTimer};
+use crate::world::{Ctx, In, Message, Timer};
+
+/// How long a worker looks for its internal topics before the process ends. In dedicated mode there is a worker for the opposite
+/// direction too, whose topics are in the source cluster, unless both that flow and its heartbeats are switched off
+/// (`MirrorMakerConfig.clusterPairs`).
+const PATIENCE: Span = Span::from_secs(60);
+/// How often something is looked at again that no input tells of.
+const RETRY: Span = Span::from_secs(1);
+
+/// The clients of a process. A task has two more: see [`task_clients`].
+const WORKER: ClientId = ClientId(0);
+const OFFSETS_READER: ClientId = ClientId(1);
+const OFFSETS_WRITER: ClientId = ClientId(2);
+const SOURCE_PROBE: ClientId = ClientId(3);
+
+/// Reader, writer, and who writes known points.
+fn task_clients(task: u16) -> [ClientId; 3] {
+    let first = 9 + 3 * task as u8;
+    [first, first + 1, first + 2].map(ClientId)
+}
+
+/// Of the workers for the opposite direction: their group, and who writes heartbeats.
+const HEARTBEATS: [ClientId; 2] = [ClientId(254), ClientId(255)];
+
+/// Of the checkpoint task: who reads known points, who reads and writes checkpoints, who asks coordinators at the source and at the target.
+const CHECKPOINTS: [ClientId; 5] = [ClientId(4), ClientId(5), ClientId(6), ClientId(7), ClientId(8)];
+
+/// A flow, and so what a worker of it is to do.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct MirrorSpec {
+    /// The workers' group.
+    pub group: Group,
+    /// That of the workers for the opposite direction, in the source: they write heartbeats there.
+    pub opposite: Group,
+    /// Its options.
+    pub config: Arc<MirrorConfig>,
+    /// The cluster that is copied.
+    pub source: ClusterId,
+    /// Its brokers.
+    pub source_brokers: Addresses,
+    /// Those of the cluster that the copies are in.
+    pub target_brokers: Addresses,
+    /// The cluster that the copies are in.
+    pub target: ClusterId,
+    /// What is copied, ascending.
+    pub partitions: Arc<[TopicPartition]>,
+    /// Consumer groups of the source, whose positions are translated.
+    pub groups: Arc<[Group]>,
+    /// Bytes of a record's payload.
+    pub record_size: u32,
+    /// Which defects it and its clients have.
+    pub defects: Defects,
+    /// Whether the last records of a quiet partition are known as exactly as others: since 3.7 (KAFKA-15906).
+    pub syncs_quiet_tails: bool,
+}
+
+impl MirrorSpec {
+    /// A client for MirrorMaker's own purposes, with the consumer defaults of its release.
+    fn plain_client(&self, number: ClientId, at: &Addresses) -> ClientSpec<ConsumerConfig> {
+        self.client(number, at, self.consumer_defaults(), [].into())
+    }
+
+    fn consumer_defaults(&self) -> ConsumerConfig {
+        self.config.client_release().map_or_else(ConsumerConfig::default, KraftRelease::consumer)
+    }
+
+    /// How many tasks there are (`MirrorSourceConnector.taskConfigs`).
+    fn tasks(&self) -> u16 {
+        self.config.connect.tasks_max.min(u16::try_from(self.partitions.len()).unwrap_or(u16::MAX))
+    }
+
+    /// The partitions of a task, which are dealt out in turn, with their positions in the flow's list.
+    fn of_task(&self, task: u16) -> Vec<(u32, TopicPartition)> {
+        let all = (0..).zip(self.partitions.iter().copied());
+        all.skip(task.into()).step_by(self.tasks().into()).collect()
+    }
+
+    fn client<C>(
+        &self,
+        number: ClientId,
+        at: &Addresses,
+        config: C,
+        partitions: Arc<[TopicPartition]>,
+    ) -> ClientSpec<C> {
+        ClientSpec { number, config: Arc::new(config), bootstrap: Arc::clone(at), partitions, defects: self.defects }
+    }
+
+    fn task(&self, task: u16) -> TaskSpec {
+        let partitions = self.of_task(task);
+        let copy = |(_, from): &(u32, TopicPartition)| self.copy_of(*from);
+        let [reader, writer, syncs] = task_clients(task);
+        let from = partitions.iter().map(|(_, partition)| *partition).collect();
+        let to = partitions.iter().map(copy).collect();
+        let plain = self.config.client_release().map_or_else(ProducerConfig::default, KraftRelease::producer);
+        TaskSpec {
+            follows_leader_hints: self.config.clients_have("3.7.0").unwrap_or(false),
+            consumer: self.client(reader, &self.source_brokers, self.config.consumer.clone(), from),
+            producer: self.client(writer, &self.target_brokers, self.config.producer.clone(), to),
+            partitions,
+            syncs: self.client(syncs, &self.source_brokers, plain, [self.syncs_topic()].into()),
+            record_size: self.record_size,
+            sync_rule: if self.defects.has(Defect::SyncIntervalMismatch) {
+                SyncRule::Drift(self.config.connect.offset_lag_max)
+            } else {
+                SyncRule::Distance(self.config.connect.offset_lag_max)
+            },
+            // Both defects are older than that.
+            syncs_quiet_tails: self.syncs_quiet_tails
+                && !self.defects.has(Defect::SyncIntervalMismatch)
+                && !self.defects.has(Defect::OffsetSyncDropped),
+        }
+    }
+
+    fn copy_of(&self, from: TopicPartition) -> TopicPartition {
+        let policy = self.config.connect.replication_policy_class;
+        let topic = policy.copy_of(from.topic, self.source).expect("scenarios mirror what can be mirrored");
+        TopicPartition { topic, partition: from.partition }
+    }
+
+    fn syncs_topic(&self) -> TopicPartition {
+        TopicPartition { topic: Topic::of_mirror(MirrorTopic::OffsetSyncs, self.target), partition: 0 }
+    }
+
+    fn checkpoints(&self, surroundings: &Surroundings) -> CheckpointSpec {
+        let [syncs, reader, writer, source, target] = CHECKPOINTS;
+        // `offsetSyncsTopicConsumerConfig`: the options of all consumers at the source. The topic is read from its start.
+        let from_start = ConsumerConfig { auto_offset_reset: OffsetReset::Earliest, ..self.config.consumer.clone() };
+        CheckpointSpec {
+            partitions: self.partitions.iter().map(|from| (*from, self.copy_of(*from))).collect(),
+            groups: Arc::clone(&self.groups),
+            late_groups_read: surroundings.late_groups_read.clone(),
+            syncs: self.client(syncs, &self.source_brokers, from_start, [self.syncs_topic()].into()),
+            log: self.log(MirrorTopic::Checkpoints, self.groups.len() as u16, [reader, writer]),
+            source: GroupOffsets::new(self.plain_client(source, &self.source_brokers)),
+            target: GroupOffsets::new(self.plain_client(target, &self.target_brokers)),
+        }
+    }
+
+    fn heartbeats(&self) -> Heartbeats {
+        let [group, writer] = HEARTBEATS;
+        let connect = Arc::new(self.config.source_worker.over(&self.config.connect));
+        let workers =
+            WorkerGroup::new(self.plain_client(group, &self.source_brokers), self.opposite.clone(), connect, 1);
+        let topic = TopicPartition { topic: Topic::HEARTBEATS, partition: 0 };
+        let writer = self.client(writer, &self.source_brokers, self.config.producer.clone(), [topic].into());
+        let every = Span::from_secs(self.config.connect.emit_heartbeats_interval_seconds.into());
+        Heartbeats::new(workers, writer, every)
+    }
+
+    /// A topic at the target that workers read and write.
+    fn log(&self, purpose: MirrorTopic, partitions: u16, [reader, writer]: [ClientId; 2]) -> BackingLog {
+        let topic = Topic::of_mirror(purpose, self.source);
+        let partitions: Arc<[_]> = (0..partitions).map(|partition| TopicPartition { topic, partition }).collect();
+        let from_start = ConsumerConfig { auto_offset_reset: OffsetReset::Earliest, ..self.consumer_defaults() };
+        let producer = MirrorConfig::of_release(self.config.client_release()).producer;
+        BackingLog::new(
+            self.client(reader, &self.target_brokers, from_start, Arc::clone(&partitions)),
+            self.client(writer, &self.target_brokers, producer, partitions),
+        )
+    }
+}
+
+#[derive(Clone, Debug, Hash)]
+enum Phase {
+    /// It has not begun.
+    Idle,
+    /// The target has to answer by then, and so has the source while there is a client that waits for it.
+    Starting { until: Instant, source: Option<Box<KafkaConsumer>> },
+    /// It is a member of the group, or tries to be.
+    Member,
+    /// It was told to end.
+    Ending { by: Instant },
+}
+
+/// A worker.
+#[derive(Clone, Debug, Hash)]
+pub struct MirrorMaker {
+    spec: MirrorSpec,
+    surroundings: Surroundings,
+    phase: Phase,
+    store: OffsetStore,
+    group: WorkerGroup,
+    tasks: BTreeMap<u16, SourceTask>,
+    /// Runs beside the first task. In truth it is a task of another connector, which any worker may have.
+    checkpoints: Option<Box<CheckpointTask>>,
+    heartbeats: Option<Box<Heartbeats>>,
+    /// What was last reported: tasks that run, and until when others are held back.
+    reported: (u16, Option<Instant>),
+    alarm: Alarm,
+}
+
+impl MirrorMaker {
+    /// A worker that has not started.
+    pub fn new(spec: MirrorSpec) -> Self {
+        Self::within(spec, Surroundings::default())
+    }
+
+    /// The same as a part of a larger deployment.
+    pub fn within(spec: MirrorSpec, surroundings: Surroundings) -> Self {
+        let connect = Arc::new(spec.config.connect.clone());
+        let client = spec.plain_client(WORKER, &spec.target_brokers);
+        Self {
+            surroundings,
+            phase: Phase::Idle,
+            store: OffsetStore::new(spec.log(MirrorTopic::Offsets, 1, [OFFSETS_READER, OFFSETS_WRITER])),
+            group: WorkerGroup::new(client, spec.group.clone(), connect, spec.tasks()),
+            tasks: BTreeMap::new(),
+            checkpoints: None,
+            heartbeats: spec.config.connect.emit_heartbeats_enabled.then(|| Box::new(spec.heartbeats())),
+            reported: (0, None),
+            alarm: Alarm::new(WORKER, Wake::Worker),
+            spec,
+        }
+    }
+
+    /// Whether it copies anything now.
+    pub fn is_at_work(&self) -> bool {
+        self.tasks.values().any(|task| task.failed.is_none() && task.stops_by.is_none())
+    }
+
+    fn start(&mut self, ctx: &mut Ctx<'_>) {
+        let source = (self.heartbeats.is_some() || self.surroundings.has_opposite_flow).then(|| {
+            let spec = self.spec.plain_client(SOURCE_PROBE, &self.spec.source_brokers);
+            let mut source = Box::new(KafkaConsumer::new(spec, &Subscribed::Manually));
+            source.start(ctx);
+            source
+        });
+        self.store.start(ctx);
+        self.phase = Phase::Starting { until: ctx.now + PATIENCE, source };
+    }
+
+    /// Gives an input to the client that it is for.
+    fn route(&mut self, ctx: &mut Ctx<'_>, input: In) {
+        if let Some(task) = self.tasks.values_mut().find(|task| task.takes(&input)) {
+            task.on_input(ctx, input);
+        } else if let Some(task) = self.checkpoints.as_mut().filter(|task| task.takes(&input)) {
+            task.on_input(ctx, input);
+        } else if let Some(heartbeats) = self.heartbeats.as_mut().filter(|heartbeats| heartbeats.takes(&input)) {
+            heartbeats.on_input(ctx, input);
+        } else if self.store.takes(&input) {
+            self.store.on_input(ctx, input);
+        } else if self.group.takes(&input) {
+            self.group.on_input(ctx, input);
+        } else if let Phase::Starting { source: Some(source), .. } = &mut self.phase {
+            source.on_input(ctx, input);
+        }
+    }
+
+    /// Does what can be done now.
+    fn act(&mut self, ctx: &mut Ctx<'_>) {
+        self.store.run(ctx);
+        match &mut self.phase {
+            Phase::Idle => return,
+            Phase::Starting { until, source } => {
+                if let Some(probe) = source {
+                    probe.run(ctx);
+                    if probe.knows_the_cluster() {
+                        probe.close(ctx);
+                        *source = None;
+                    }
+                }
+                if source.is_none() && self.store.is_read_to_end(ctx) {
+                    self.phase = Phase::Member;
+                    self.group.start(ctx);
+                    if let Some(heartbeats) = &mut self.heartbeats {
+                        heartbeats.start(ctx);
+                    }
+                } else if ctx.now >= *until {
+                    let reason = match source.is_none() {
+                        true => "no answer of the target cluster for 60 s",
+                        false => "no answer of the source cluster for 60 s",
+                    };
+                    return ctx.exit(reason);
+                } else {
+                    self.alarm.at(ctx, ctx.now + RETRY);
+                }
+            }
+            Phase::Member | Phase::Ending { .. } => {}
+        }
+        self.run_tasks(ctx);
+        self.group.run(ctx, self.tasks.values().any(|task| task.stops_by.is_some()));
+        self.start_and_stop(ctx);
+        self.run_checkpoints(ctx);
+        if let (Phase::Member, Some(heartbeats)) = (&self.phase, &mut self.heartbeats)
+            && let Some(due) = heartbeats.run(ctx)
+        {
+            self.alarm.at(ctx, due);
+        }
+        self.report(ctx);
+        if let Phase::Ending { by } = self.phase {
+            if self.tasks.is_empty() && self.store.is_written() || ctx.now >= by {
+                return ctx.exit(TERMINATED);
+            }
+            self.alarm.at(ctx, by);
+        }
+    }
+
+    /// Lets tasks go on, stores positions, and takes out those that have stopped.
+    fn run_tasks(&mut self, ctx: &mut Ctx<'_>) {
+        let interval = MirrorConfig::ms(self.spec.config.connect.offset_flush_interval_ms);
+        let mut stopped = Vec::new();
+        for (number, task) in &mut self.tasks {
+            let had_failed = task.failed.is_some();
+            task.run(ctx);
+            if let Some(error) = task.failed.filter(|_| !had_failed) {
+                task.flush(ctx, &mut self.store);
+                ctx.observe(Observation::MirrorTaskFailed { task: *number, error });
+            }
+            if let Some(by) = task.stops_by {
+                if task.is_drained() || ctx.now >= by {
+                    task.flush(ctx, &mut self.store);
+                    task.close(ctx);
+                    stopped.push(*number);
+                } else {
+                    self.alarm.at(ctx, by);
+                }
+            } else if task.failed.is_none() {
+                if ctx.now >= task.flush_due {
+                    task.flush(ctx, &mut self.store);
+                    task.flush_due = ctx.now + interval;
+                }
+                self.alarm.at(ctx, task.flush_due);
+            }
+        }
+        for number in stopped {
+            self.tasks.remove(&number);
+        }
+        self.store.run(ctx);
+    }
+
+    fn run_checkpoints(&mut self, ctx: &mut Ctx<'_>) {
+        let wanted = self.spec.config.connect.emit_checkpoints_enabled && !self.spec.groups.is_empty();
+        let runs = self.tasks.get(&0).is_some_and(|task| task.stops_by.is_none());
+        match &mut self.checkpoints {
+            Some(task) if !runs => {
+                task.close(ctx);
+                self.checkpoints = None;
+            }
+            None if wanted && runs => {
+                let task =
+                    CheckpointTask::start(ctx, self.spec.checkpoints(&self.surroundings), &self.spec.config.connect);
+                self.alarm.at(ctx, task.due(ctx.now));
+                self.checkpoints = Some(Box::new(task));
+            }
+            Some(task) => {
+                task.run(ctx);
+                self.alarm.at(ctx, task.due(ctx.now));
+            }
+            None => {}
+        }
+    }
+
+    /// Runs what the group says.
+    fn start_and_stop(&mut self, ctx: &mut Ctx<'_>) {
+        let mine = self.group.mine();
+        let grace = MirrorConfig::ms(self.spec.config.connect.task_shutdown_graceful_timeout_ms);
+        for (number, task) in &mut self.tasks {
+            if !mine.contains(number) && task.stops_by.is_none() {
+                task.stops_by = Some(ctx.now + grace);
+                self.alarm.at(ctx, ctx.now);
+            }
+        }
+        let new: Vec<u16> = mine.iter().copied().filter(|task| !self.tasks.contains_key(task)).collect();
+        if new.is_empty() {
+            return;
+        }
+        // A task that another worker ran last begins where that one ended.
+        if !self.store.is_read_to_end(ctx) {
+            return self.alarm.at(ctx, ctx.now + RETRY);
+        }
+        let interval = MirrorConfig::ms(self.spec.config.connect.offset_flush_interval_ms);
+        for number in new {
+            let task = SourceTask::start(ctx, self.spec.task(number), &self.store, ctx.now + interval);
+            self.tasks.insert(number, task);
+            self.alarm.at(ctx, ctx.now + interval);
+        }
+    }
+
+    fn report(&mut self, ctx: &mut Ctx<'_>) {
+        // What it was given begins in a moment.
+        if self.group.mine().iter().any(|task| !self.tasks.contains_key(task)) {
+            return;
+        }
+        let tasks = self.tasks.values().filter(|task| task.stops_by.is_none() && task.failed.is_none()).count() as u16;
+        let now = (tasks, self.group.holds_back_until());
+        if now != self.reported {
+            self.reported = now;
+            let held_back = now.1.map(|until| until.max(ctx.now) - ctx.now);
+            ctx.observe(Observation::MirrorTasks { tasks, of: self.group.tasks(), held_back });
+        }
+    }
+}
+
+impl Process for MirrorMaker {
+    type Message = Message;
+    type Timer = Timer;
+
+    fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
+        match input {
+            In::Start => self.start(ctx),
+            // `MirrorMaker.stop`: tasks end in good order, and the group hears of it.
+            In::Terminate => {
+                let grace = MirrorConfig::ms(self.spec.config.connect.task_shutdown_graceful_timeout_ms);
+                self.group.leave(ctx);
+                if let Some(heartbeats) = &mut self.heartbeats {
+                    heartbeats.leave(ctx);
+                }
+                self.phase = Phase::Ending { by: ctx.now + grace * 2 };
+            }
+            In::Timer { timer: Timer::Kafka(KafkaTimer::Client(ClientTimer::Wake(WORKER, Wake::Worker))), .. } => {
+                self.alarm.fired();
+            }
+            input => self.route(ctx, input),
+        }
+        self.act(ctx);
+    }
+
+    fn crash(&mut self, _loss: Loss, _random: &mut Random) -> bool {
+        *self = Self::within(self.spec.clone(), self.surroundings.clone());
+        false
+    }
+
+    fn fold_state(&self, into: &mut Fingerprint) {
+        self.hash(into);
+    }
+}

@@ -1,0 +1,306 @@
+//! `MirrorSourceTask` within `WorkerSourceTask`: reads partitions of the source and writes what it reads to their copies at the target.
+//!
+//! It delivers at least once. The position that it stores is the last record of a partition up to which the target has acknowledged
+//! everything (`SubmittedRecords`), and there it goes on after a restart. As long as records wait to be handed to the producer nothing
+//! more is read.
+
+use std::collections::VecDeque;
+use std::hash::Hash;
+
+use faultline_types::defect::Defect;
+use faultline_types::id::{Topic, TopicPartition, ValueId};
+use faultline_types::observation::Observation;
+use faultline_types::time::Instant;
+
+use super::checkpoint_task::encode;
+use super::heartbeats;
+use super::offset_syncs::{OffsetSync, SyncRule, SyncWriter};
+use super::offsets::OffsetStore;
+use crate::kafka::client::{ClientSpec, Fetched, KafkaConsumer, KafkaProducer, Subscribed};
+use crate::kafka::config::{ConsumerConfig, ProducerConfig};
+use crate::kafka::protocol::ErrorCode;
+use crate::world::{Ctx, In};
+
+/// What a task is to do.
+#[derive(Clone, Debug)]
+pub(super) struct TaskSpec {
+    /// The partitions that it reads, ascending, with their positions in the flow's list.
+    pub(super) partitions: Vec<(u32, TopicPartition)>,
+    pub(super) consumer: ClientSpec<ConsumerConfig>,
+    /// Writes to their copies, in the same order.
+    pub(super) producer: ClientSpec<ProducerConfig>,
+    /// Writes known points to the source.
+    pub(super) syncs: ClientSpec<ProducerConfig>,
+    /// Bytes of a record's payload.
+    pub(super) record_size: u32,
+    /// When the next known point is due.
+    pub(super) sync_rule: SyncRule,
+    /// Whether what no point tells of gets one when positions are stored, so that a quiet partition is exact (KAFKA-15906, since 3.7).
+    pub(super) syncs_quiet_tails: bool,
+    /// Whether its clients follow leader hints (KIP-951, since 3.7).
+    pub(super) follows_leader_hints: bool,
+}
+
+/// Bytes of a known point: a topic's name, a partition, two offsets.
+const SYNC_SIZE: u32 = 60;
+/// How many known points may be under way (`OffsetSyncWriter.MAX_OUTSTANDING_OFFSET_SYNCS`).
+const MOST_SYNCS: usize = 10;
+
+/// A record that was handed to the producer.
+#[derive(Clone, Copy, Debug, Hash)]
+struct Submitted {
+    offset: u64,
+    value: ValueId,
+    acknowledged: bool,
+}
+
+/// A partition on its way.
+#[derive(Clone, Debug, Hash)]
+struct Way {
+    from: TopicPartition,
+    /// Position in the flow's list.
+    number: u32,
+    /// Bytes of a record.
+    size: u32,
+    submitted: VecDeque<Submitted>,
+    /// The last record up to which all are acknowledged.
+    committable: Option<u64>,
+    /// What was written of that last.
+    written: Option<u64>,
+    syncs: SyncWriter,
+}
+
+/// A task that runs.
+#[derive(Clone, Debug, Hash)]
+pub(super) struct SourceTask {
+    consumer: KafkaConsumer,
+    producer: KafkaProducer,
+    /// In the order of the partitions, which is that of their copies in the producer's list.
+    ways: Vec<Way>,
+    /// What was read and not handed on; of the first run so many records were.
+    waiting: VecDeque<Fetched>,
+    handed_on: usize,
+    sync_writer: KafkaProducer,
+    /// Known points that are to be written, by the partition's position in the flow's list: of each the newest, in the place of the first.
+    syncs: VecDeque<(u32, OffsetSync)>,
+    syncs_under_way: usize,
+    /// [`Defect::OffsetSyncDropped`]
+    drops_syncs: bool,
+    sync_rule: SyncRule,
+    syncs_quiet_tails: bool,
+    /// [`Defect::CommitBeforeFlush`]
+    stores_early: bool,
+    pub(super) flush_due: Instant,
+    /// Set when it is to stop: it is given up then.
+    pub(super) stops_by: Option<Instant>,
+    pub(super) failed: Option<ErrorCode>,
+}
+
+impl SourceTask {
+    /// Begins where the stored positions say, or at `auto.offset.reset`.
+    pub(super) fn start(ctx: &mut Ctx<'_>, spec: TaskSpec, store: &OffsetStore, flush_due: Instant) -> Self {
+        let mut consumer = KafkaConsumer::new(spec.consumer, &Subscribed::Manually).with_buffer();
+        let mut producer = KafkaProducer::new(spec.producer, false).with_results();
+        assert_eq!(producer.partitions().len(), spec.partitions.len(), "every partition has a copy");
+        let begin = |(number, from)| {
+            let stored = store.stored(number);
+            if let Some(last) = stored {
+                consumer.seek(from, last + 1);
+            }
+            ctx.observe(Observation::MirrorBegins { partition: from, stored });
+            Way {
+                from,
+                number,
+                size: if from.topic == Topic::HEARTBEATS { heartbeats::SIZE } else { spec.record_size },
+                submitted: VecDeque::new(),
+                committable: stored,
+                written: stored,
+                syncs: SyncWriter::default(),
+            }
+        };
+        let ways = spec.partitions.into_iter().map(begin).collect();
+        let stores_early = spec.syncs.defects.has(Defect::CommitBeforeFlush);
+        let drops_syncs = spec.syncs.defects.has(Defect::OffsetSyncDropped);
+        let mut sync_writer = KafkaProducer::new(spec.syncs, false).with_results();
+        if !spec.follows_leader_hints {
+            consumer.ignore_leader_hints();
+            producer.ignore_leader_hints();
+        }
+        consumer.start(ctx);
+        producer.start(ctx);
+        sync_writer.start(ctx);
+        Self {
+            consumer,
+            producer,
+            ways,
+            waiting: VecDeque::new(),
+            handed_on: 0,
+            sync_writer,
+            syncs: VecDeque::new(),
+            syncs_under_way: 0,
+            drops_syncs,
+            sync_rule: spec.sync_rule,
+            syncs_quiet_tails: spec.syncs_quiet_tails,
+            stores_early,
+            flush_due,
+            stops_by: None,
+            failed: None,
+        }
+    }
+
+    pub(super) fn takes(&self, input: &In) -> bool {
+        self.consumer.takes(input) || self.producer.takes(input) || self.sync_writer.takes(input)
+    }
+
+    pub(super) fn on_input(&mut self, ctx: &mut Ctx<'_>, input: In) {
+        if self.consumer.takes(&input) {
+            self.consumer.on_input(ctx, input);
+        } else if self.producer.takes(&input) {
+            self.producer.on_input(ctx, input);
+        } else {
+            self.sync_writer.on_input(ctx, input);
+        }
+    }
+
+    /// To be called after each input.
+    pub(super) fn run(&mut self, ctx: &mut Ctx<'_>) {
+        if self.failed.is_some() {
+            return;
+        }
+        loop {
+            self.producer.run(ctx);
+            self.settle();
+            if self.failed.is_some() {
+                // `WorkerTask.onFailure`: nobody starts it again.
+                return self.close(ctx);
+            }
+            if !self.hand_on(ctx) {
+                break;
+            }
+        }
+        if self.stops_by.is_none() {
+            self.consumer.run(ctx);
+        }
+        self.write_syncs(ctx);
+    }
+
+    /// `OffsetSyncWriter.firePendingOffsetSyncs`. One that fails is not tried again: a later one stands for it.
+    fn write_syncs(&mut self, ctx: &mut Ctx<'_>) {
+        self.syncs_under_way -= self.sync_writer.take_results().len();
+        while !self.sync_writer.is_blocked()
+            && self.syncs_under_way < MOST_SYNCS
+            && let Some((partition, sync)) = self.syncs.pop_front()
+        {
+            self.sync_writer.send(ctx, 0, encode(partition, sync), SYNC_SIZE);
+            self.syncs_under_way += 1;
+        }
+        if self.drops_syncs && self.syncs_under_way == MOST_SYNCS {
+            self.syncs.clear();
+        }
+        self.sync_writer.run(ctx);
+    }
+
+    /// Takes in what the target has answered.
+    fn settle(&mut self) {
+        for result in self.producer.take_results() {
+            let copy = self.producer.partitions().binary_search(&result.partition);
+            let copy = copy.expect("a producer tells of its own partitions");
+            match result.outcome {
+                Ok(downstream) => {
+                    let way = &mut self.ways[copy];
+                    let upstream = way.acknowledge(result.value);
+                    if let (Some(upstream), Some(downstream)) = (upstream, downstream) {
+                        let sync = OffsetSync { upstream, downstream };
+                        if way.syncs.copied(sync, self.sync_rule) {
+                            replace_or_add(&mut self.syncs, way.number, sync);
+                        }
+                    }
+                }
+                Err(error) => self.failed = Some(error),
+            }
+        }
+    }
+
+    /// Gives the producer what was read, until it blocks. Returns whether anything was given.
+    fn hand_on(&mut self, ctx: &mut Ctx<'_>) -> bool {
+        if self.stops_by.is_some() {
+            return false;
+        }
+        let mut any = false;
+        while !self.producer.is_blocked() {
+            let Some(run) = self.waiting.front() else {
+                self.waiting.extend(self.consumer.take_records());
+                if self.waiting.is_empty() {
+                    break;
+                }
+                continue;
+            };
+            let Some(value) = run.values.get(self.handed_on).copied() else {
+                self.waiting.pop_front();
+                self.handed_on = 0;
+                continue;
+            };
+            let offset = run.base_offset + self.handed_on as u64;
+            let way = self.ways.binary_search_by_key(&run.partition, |way| way.from);
+            let way = way.expect("a task reads its own partitions");
+            self.ways[way].submitted.push_back(Submitted { offset, value, acknowledged: false });
+            self.producer.send(ctx, way as u32, value, self.ways[way].size);
+            if self.stores_early {
+                self.ways[way].committable = Some(offset);
+            }
+            self.handed_on += 1;
+            any = true;
+        }
+        any
+    }
+
+    /// `WorkerSourceTask.commitOffsets`: writes the positions that have changed.
+    pub(super) fn flush(&mut self, ctx: &mut Ctx<'_>, store: &mut OffsetStore) {
+        for way in &mut self.ways {
+            if self.syncs_quiet_tails
+                && let Some(sync) = way.syncs.committed()
+            {
+                replace_or_add(&mut self.syncs, way.number, sync);
+            }
+            if let Some(offset) = way.committable
+                && way.written != way.committable
+                && store.store(ctx, way.number, offset)
+            {
+                way.written = way.committable;
+            }
+        }
+    }
+
+    /// Whether the target has answered everything.
+    pub(super) fn is_drained(&self) -> bool {
+        self.failed.is_some() || self.producer.is_drained()
+    }
+
+    /// Ends all connections. What is not acknowledged is dropped.
+    pub(super) fn close(&mut self, ctx: &mut Ctx<'_>) {
+        self.consumer.close(ctx);
+        self.producer.close(ctx);
+        self.sync_writer.close(ctx);
+    }
+}
+
+fn replace_or_add(syncs: &mut VecDeque<(u32, OffsetSync)>, partition: u32, sync: OffsetSync) {
+    match syncs.iter_mut().find(|(known, _)| *known == partition) {
+        Some((_, known)) => *known = sync,
+        None => syncs.push_back((partition, sync)),
+    }
+}
+
+impl Way {
+    /// The target has a record. Returns where it stands in the source.
+    fn acknowledge(&mut self, value: ValueId) -> Option<u64> {
+        let is_meant = |submitted: &&mut Submitted| submitted.value == value && !submitted.acknowledged;
+        let submitted = self.submitted.iter_mut().find(is_meant)?;
+        submitted.acknowledged = true;
+        let offset = submitted.offset;
+        while let Some(first) = self.submitted.pop_front_if(|first| first.acknowledged) {
+            self.committable = self.committable.max(Some(first.offset));
+        }
+        Some(offset)
+    }
+}

@@ -1,0 +1,121 @@
+//! Registration, heartbeats and fencing of brokers.
+
+use faultline_types::defect::Defect;
+use faultline_types::id::BrokerId;
+
+use super::heartbeats::Control;
+use super::{Io, QuorumController, answer};
+use crate::kafka::kraft::messages::{BrokerHeartbeat, BrokerRegistration, HeartbeatAnswer};
+use crate::kafka::kraft::records::Record;
+use crate::kafka::protocol::{ErrorCode, Origin, Response};
+
+impl QuorumController {
+    /// `ClusterControlManager.registerBroker`. While a broker's earlier life has a session, a new one is refused.
+    pub(super) fn register(&mut self, io: &mut Io<'_, '_>, origin: Origin, request: BrokerRegistration) {
+        let Some(active) = &mut self.active else { return };
+        let BrokerRegistration { broker, incarnation, clean_since } = request;
+        let known = active.image.broker(broker).copied();
+        let is_new = known.is_none_or(|known| known.incarnation != incarnation);
+        if is_new && known.is_some() && active.heartbeats.has_session(broker, io.ctx.now) {
+            let refusal = Response::BrokerRegistration(Err(ErrorCode::DuplicateBrokerRegistration));
+            return answer(io.ctx, origin, refusal);
+        }
+        let mut records = Vec::new();
+        let (broker_epoch, fenced, shutting_down) = match known.filter(|_| !is_new) {
+            Some(known) => (known.broker_epoch, known.fenced, known.shutting_down),
+            None => (io.raft.next_offset() as i64, true, false),
+        };
+        active.heartbeats.register(broker, fenced, is_new);
+        // Who cannot prove that it stopped cleanly may have lost records (KIP-966). Of the others nobody may have noticed yet that they had gone.
+        let is_unclean = known.is_none_or(|known| clean_since != Some(known.broker_epoch));
+        if is_new && is_unclean && self.rules.eligible_replicas {
+            records.extend(self.after_unclean_stop(broker));
+        } else if is_new {
+            records.extend(self.without(broker));
+        }
+        records.push(Record::RegisterBroker { broker, broker_epoch, incarnation, fenced, shutting_down });
+        self.write(io, records, Some((origin, Response::BrokerRegistration(Ok(broker_epoch)))));
+        self.schedule_fencing(io.ctx);
+    }
+
+    /// `ReplicationControlManager.processBrokerHeartbeat`.
+    pub(super) fn heartbeat(&mut self, io: &mut Io<'_, '_>, origin: Origin, beat: BrokerHeartbeat) {
+        let broker = beat.broker;
+        let known = self.image().broker(broker).copied();
+        let Some(known) = known.filter(|known| known.broker_epoch == beat.broker_epoch) else {
+            return answer(io.ctx, origin, Response::BrokerHeartbeat(Err(ErrorCode::StaleBrokerEpoch)));
+        };
+        // First, so that a broker that starts with a failed directory is not elected for the replicas in it.
+        let offline = self.after_log_dir_failure(broker, &beat.offline_replicas);
+        self.write(io, offline, None);
+        let Some(active) = &self.active else { return };
+        let broker_epoch = known.broker_epoch;
+        // It suffices to know what was there when it registered (KAFKA-13959).
+        let registered = if self.defects.has(Defect::UnfenceNeedsLogEnd) {
+            self.committed_to.saturating_sub(1)
+        } else {
+            known.offset
+        };
+        let leads = || active.image.partitions().any(|(_, partition)| partition.state.leader == Some(broker));
+        let (before, next) = active.heartbeats.next(&beat, registered, leads);
+        let mut records = Vec::new();
+        if before != next {
+            match next {
+                Control::Fenced | Control::ShutDownNow => records = self.fencing(broker, broker_epoch),
+                Control::Unfenced => {
+                    records.push(change(broker, broker_epoch, Some(false), false));
+                    records.extend(self.after_return(broker));
+                }
+                Control::ShuttingDown => {
+                    records.push(change(broker, broker_epoch, None, true));
+                    records.extend(self.without(broker));
+                }
+            }
+        }
+        let is_fenced = matches!(next, Control::Fenced | Control::ShutDownNow);
+        if let Some(active) = &mut self.active {
+            active.heartbeats.touch(broker, is_fenced, beat.metadata_offset, io.ctx.now);
+        }
+        let response = HeartbeatAnswer {
+            is_caught_up: beat.metadata_offset >= registered as i64,
+            is_fenced,
+            should_shut_down: next == Control::ShutDownNow,
+        };
+        let last = self.write(io, records, Some((origin, Response::BrokerHeartbeat(Ok(response)))));
+        if let (Control::ShuttingDown, Some(last), Some(active)) = (next, last, &mut self.active) {
+            active.heartbeats.shuts_down(broker, last as i64);
+        }
+        self.schedule_fencing(io.ctx);
+    }
+
+    /// `maybeFenceOneStaleBroker`: one at a time, so that each change is made from what the one before has left. With
+    /// [`Defect::ConcurrentExpirations`] all of them at once (`fenceStaleBrokers`). Returns whether there was one.
+    pub(super) fn fence_one(&mut self, io: &mut Io<'_, '_>) -> bool {
+        let mut records = Vec::new();
+        while let Some(active) = &mut self.active
+            && let Some(broker) = active.heartbeats.stale(io.ctx.now)
+        {
+            active.heartbeats.fence(broker);
+            if let Some(broker_epoch) = active.image.broker(broker).map(|known| known.broker_epoch) {
+                records.extend(self.fencing(broker, broker_epoch));
+            }
+            if !self.defects.has(Defect::ConcurrentExpirations) {
+                break;
+            }
+        }
+        let fenced = !records.is_empty();
+        self.write(io, records, None);
+        fenced
+    }
+
+    /// `handleBrokerFenced`: its partitions first.
+    fn fencing(&self, broker: BrokerId, broker_epoch: i64) -> Vec<Record> {
+        let mut records = self.without(broker);
+        records.push(change(broker, broker_epoch, Some(true), false));
+        records
+    }
+}
+
+fn change(broker: BrokerId, broker_epoch: i64, fenced: Option<bool>, shutting_down: bool) -> Record {
+    Record::BrokerChange { broker, broker_epoch, fenced, shutting_down }
+}

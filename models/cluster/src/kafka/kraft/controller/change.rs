@@ -1,0 +1,228 @@
+//! What becomes of a partition when its ISR, or who may lead it, changes (`PartitionChangeBuilder`).
+
+use std::sync::Arc;
+
+use faultline_types::id::{BrokerId, TopicPartition};
+
+use crate::kafka::kraft::image::PartitionImage;
+use crate::kafka::kraft::records::Record;
+use crate::kafka::protocol::LeaderAndIsr;
+
+/// Who may be elected.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Election {
+    /// Of the ISR, whoever leads already if possible.
+    Online,
+    /// Of the ISR, the first replica if possible.
+    Preferred,
+    /// Whoever is there, if nobody of the ISR is (`unclean.leader.election.enable`).
+    Unclean,
+}
+
+/// The rules that apply to a partition.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Terms {
+    pub(super) election: Election,
+    /// `min.insync.replicas`, where replicas that have left a smaller ISR may lead (KIP-966).
+    pub(super) eligible_below: Option<usize>,
+}
+
+/// A change of a partition, as wished for.
+pub(super) struct Wish<'a> {
+    pub(super) partition: TopicPartition,
+    pub(super) before: &'a PartitionImage,
+    pub(super) isr: Vec<BrokerId>,
+    pub(super) recovering: bool,
+    /// Who has lost records, perhaps.
+    pub(super) unclean: Option<BrokerId>,
+}
+
+impl Wish<'_> {
+    /// The record that makes it so; nothing if that changes nothing. `acceptable` says who is there to lead.
+    pub(super) fn record(self, terms: Terms, acceptable: impl Fn(BrokerId) -> bool) -> Option<Record> {
+        let Self { partition, before, mut isr, mut recovering, unclean } = self;
+        let known = &*before.state;
+        let mut eligible: Vec<BrokerId> = match terms.eligible_below {
+            Some(min_isr) if isr.len() < min_isr => {
+                let mut candidates: Vec<_> = before.eligible.iter().chain(known.isr.iter()).copied().collect();
+                candidates.sort_unstable();
+                candidates.dedup();
+                candidates.retain(|broker| !isr.contains(broker) && Some(*broker) != unclean);
+                candidates
+            }
+            _ => Vec::new(),
+        };
+        let is_valid = |broker: &BrokerId| {
+            (isr.contains(broker) || isr.is_empty() && eligible.contains(broker)) && acceptable(*broker)
+        };
+        let preferred = before.replicas.first().filter(|_| terms.election == Election::Preferred);
+        let clean = preferred.into_iter().chain(&known.leader).chain(before.replicas.iter()).copied().find(is_valid);
+        let last_known = before.last_known_leader.filter(|leader| {
+            terms.eligible_below.is_some() && isr.is_empty() && eligible.is_empty() && acceptable(*leader)
+        });
+        let anybody = || {
+            let enabled = terms.election == Election::Unclean;
+            before.replicas.iter().copied().find(|broker| enabled && acceptable(*broker))
+        };
+        let leader = clean.or(last_known).or_else(anybody);
+        if leader != known.leader
+            && let Some(leader) = leader
+        {
+            if clean.is_none() {
+                (isr, eligible, recovering) = (vec![leader], Vec::new(), true);
+            } else if eligible.contains(&leader) {
+                isr = vec![leader];
+                eligible.retain(|broker| *broker != leader);
+            }
+        }
+        // Without KIP-966 the last member stays, with nobody leading.
+        if isr.is_empty() && terms.eligible_below.is_none() {
+            isr = known.isr.to_vec();
+        }
+        // Remembered as soon as nobody leads, whoever is left in the ISR (`maybeUpdateLastKnownLeader`).
+        let last_known_leader = match (terms.eligible_below, leader) {
+            (Some(_), None) => before.last_known_leader.or(known.leader),
+            _ => None,
+        };
+        let unchanged = leader == known.leader
+            && isr == *known.isr
+            && eligible == *before.eligible
+            && last_known_leader == before.last_known_leader
+            && recovering == known.recovering;
+        if unchanged {
+            return None;
+        }
+        let state = LeaderAndIsr {
+            leader,
+            leader_epoch: known.leader_epoch + i32::from(leader != known.leader),
+            isr: isr.into(),
+            partition_epoch: known.partition_epoch + 1,
+            recovering,
+        };
+        Some(Record::PartitionChange {
+            partition,
+            state: Arc::new(state),
+            eligible: eligible.into(),
+            last_known_leader,
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn ids(ids: &[i32]) -> Vec<BrokerId> {
+        ids.iter().copied().map(BrokerId).collect()
+    }
+
+    fn partition(leader: i32, isr: &[i32], eligible: &[i32]) -> PartitionImage {
+        let state = LeaderAndIsr {
+            leader: (leader > 0).then_some(BrokerId(leader)),
+            leader_epoch: 5,
+            isr: ids(isr).into(),
+            partition_epoch: 9,
+            recovering: false,
+        };
+        PartitionImage {
+            replicas: ids(&[1, 2, 3]).into(),
+            state: Arc::new(state),
+            eligible: ids(eligible).into(),
+            last_known_leader: None,
+        }
+    }
+
+    /// Leader, ISR and eligible replicas once `isr` is wished for and `alive` are there.
+    fn outcome(
+        before: &PartitionImage,
+        terms: Terms,
+        isr: &[i32],
+        alive: &[i32],
+    ) -> Option<(i32, Vec<BrokerId>, Vec<BrokerId>)> {
+        let wish = Wish {
+            partition: TopicPartition::default(),
+            before,
+            isr: ids(isr),
+            recovering: before.state.recovering,
+            unclean: None,
+        };
+        match wish.record(terms, |broker| alive.contains(&broker.0)) {
+            Some(Record::PartitionChange { state, eligible, .. }) => {
+                assert_eq!(state.partition_epoch, 10);
+                let changed = state.leader != before.state.leader;
+                assert_eq!(
+                    state.leader_epoch,
+                    5 + i32::from(changed),
+                    "a new leader has a new epoch, a new ISR has not"
+                );
+                Some((state.leader.map_or(0, |leader| leader.0), state.isr.to_vec(), eligible.to_vec()))
+            }
+            _ => None,
+        }
+    }
+
+    #[test]
+    fn the_last_member_of_an_isr_stays_in_it_unless_replicas_can_be_eligible() {
+        let old = Terms { election: Election::Online, eligible_below: None };
+        let kip_966 = Terms { eligible_below: Some(2), ..old };
+        let three = partition(1, &[1, 2, 3], &[]);
+        assert_eq!(outcome(&three, old, &[2, 3], &[2, 3]), Some((2, ids(&[2, 3]), vec![])), "another member leads");
+        assert_eq!(outcome(&three, old, &[1, 2], &[1, 2]), Some((1, ids(&[1, 2]), vec![])), "the leader stays");
+        let one = partition(1, &[1], &[]);
+        assert_eq!(outcome(&one, old, &[], &[2, 3]), Some((0, ids(&[1]), vec![])), "nobody else may lead");
+        assert_eq!(
+            outcome(&partition(0, &[1], &[]), old, &[1], &[1]),
+            Some((1, ids(&[1]), vec![])),
+            "until it is back"
+        );
+        assert_eq!(
+            outcome(&three, kip_966, &[1], &[1]),
+            Some((1, ids(&[1]), ids(&[2, 3]))),
+            "they hold all that is committed"
+        );
+        let left = partition(1, &[1], &[2, 3]);
+        assert_eq!(outcome(&left, kip_966, &[], &[3]), Some((3, ids(&[3]), ids(&[1, 2]))));
+        assert_eq!(outcome(&left, kip_966, &[], &[]), Some((0, vec![], ids(&[1, 2, 3]))));
+        assert_eq!(
+            outcome(&left, kip_966, &[1, 2], &[1, 2]),
+            Some((1, ids(&[1, 2]), vec![])),
+            "enough are in sync again"
+        );
+        assert_eq!(outcome(&left, kip_966, &[1], &[1]), None);
+    }
+
+    #[test]
+    fn who_led_last_is_remembered_from_the_moment_when_nobody_leads() {
+        let terms = Terms { election: Election::Online, eligible_below: Some(2) };
+        let next = |before: &PartitionImage, isr: &[i32], unclean: Option<i32>| {
+            let (partition, unclean) = (TopicPartition::default(), unclean.map(BrokerId));
+            let wish = Wish { partition, before, isr: ids(isr), recovering: false, unclean };
+            match wish.record(terms, |_| false) {
+                Some(Record::PartitionChange { state, eligible, last_known_leader, .. }) => {
+                    PartitionImage { replicas: before.replicas.clone(), state, eligible, last_known_leader }
+                }
+                other => panic!("{other:?} where the partition changes"),
+            }
+        };
+        let stopped = next(&partition(1, &[1, 2], &[]), &[2], Some(1));
+        assert_eq!((stopped.state.leader, &*stopped.state.isr, &*stopped.eligible), (None, &*ids(&[2]), &*ids(&[])));
+        assert_eq!(stopped.last_known_leader, Some(BrokerId(1)), "though one is left in the ISR");
+        let empty = next(&stopped, &[], Some(2));
+        assert!(empty.state.isr.is_empty() && empty.eligible.is_empty());
+        assert_eq!(empty.last_known_leader, Some(BrokerId(1)), "nobody else may lead from now on");
+    }
+
+    #[test]
+    fn an_unclean_leader_is_alone_and_has_to_recover() {
+        let unclean = Terms { election: Election::Unclean, eligible_below: None };
+        assert_eq!(outcome(&partition(1, &[1], &[]), unclean, &[], &[2, 3]), Some((2, ids(&[2]), vec![])));
+        let preferred = Terms { election: Election::Preferred, eligible_below: None };
+        let moved = partition(3, &[3, 1, 2], &[]);
+        assert_eq!(outcome(&moved, preferred, &[3, 1, 2], &[1, 2, 3]), Some((1, ids(&[3, 1, 2]), vec![])));
+        assert_eq!(
+            outcome(&moved, preferred, &[3, 1, 2], &[2, 3]),
+            None,
+            "who leads stays if the preferred one is not there"
+        );
+    }
+}

@@ -1,0 +1,124 @@
+//! Which brokers live, as far as the active controller hears (`BrokerHeartbeatManager`). It is memory: another controller begins anew.
+
+use std::collections::BTreeMap;
+
+use faultline_types::id::BrokerId;
+use faultline_types::time::{Instant, Span};
+
+use crate::kafka::kraft::image::Image;
+use crate::kafka::kraft::messages::BrokerHeartbeat;
+use crate::kafka::kraft::rules::Rules;
+
+/// What the controller does with a broker that was heard (`BrokerControlState`).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Control {
+    Fenced,
+    Unfenced,
+    ShuttingDown,
+    ShutDownNow,
+}
+
+#[derive(Clone, Copy, Debug, Hash)]
+struct Beat {
+    /// When its session began anew. Of nobody is waited for that has not been heard.
+    heard: Option<Instant>,
+    fenced: bool,
+    /// The last offset that it has applied.
+    metadata_offset: i64,
+    /// The offset up to which others have to know that it stops.
+    shutdown_offset: Option<i64>,
+}
+
+/// See the module.
+#[derive(Clone, Debug, Hash)]
+pub(super) struct Heartbeats {
+    session_timeout: Span,
+    rules: Rules,
+    brokers: BTreeMap<BrokerId, Beat>,
+}
+
+impl Heartbeats {
+    /// A new controller gives every broker a whole session (`ClusterControlManager.activate`).
+    pub(super) fn new(image: &Image, session_timeout: Span, rules: Rules, now: Instant) -> Self {
+        let beat = |fenced: bool| {
+            let heard = Some(now).filter(|_| !fenced || rules.fenced_have_sessions);
+            Beat { heard, fenced, metadata_offset: -1, shutdown_offset: None }
+        };
+        Self { session_timeout, rules, brokers: image.brokers().map(|(id, known)| (id, beat(known.fenced))).collect() }
+    }
+
+    /// Whether the controller still believes that a broker's last life goes on.
+    pub(super) fn has_session(&self, broker: BrokerId, now: Instant) -> bool {
+        self.brokers.get(&broker).is_some_and(|beat| {
+            let counts = !beat.fenced || self.rules.sessions_outlive_brokers;
+            counts && beat.heard.is_some_and(|heard| now.since(heard) <= self.session_timeout)
+        })
+    }
+
+    /// A broker has registered.
+    pub(super) fn register(&mut self, broker: BrokerId, fenced: bool, is_new: bool) {
+        let known = self.brokers.get(&broker).copied().filter(|_| !is_new);
+        let known = known.unwrap_or(Beat { heard: None, fenced, metadata_offset: -1, shutdown_offset: None });
+        self.brokers.insert(broker, Beat { fenced, ..known });
+    }
+
+    /// A broker was heard.
+    pub(super) fn touch(&mut self, broker: BrokerId, fenced: bool, metadata_offset: i64, now: Instant) {
+        if let Some(beat) = self.brokers.get_mut(&broker) {
+            let shutdown_offset = beat.shutdown_offset.filter(|_| !fenced);
+            *beat = Beat { heard: Some(now), fenced, metadata_offset, shutdown_offset };
+        }
+    }
+
+    pub(super) fn fence(&mut self, broker: BrokerId) {
+        if let Some(beat) = self.brokers.get_mut(&broker) {
+            (beat.fenced, beat.shutdown_offset) = (true, None);
+        }
+    }
+
+    /// A broker's leaderships are moved away by the records up to `offset`. The first such offset counts.
+    pub(super) fn shuts_down(&mut self, broker: BrokerId, offset: i64) {
+        if let Some(beat) = self.brokers.get_mut(&broker) {
+            beat.shutdown_offset.get_or_insert(offset);
+        }
+    }
+
+    /// The unfenced broker that has been silent for longest, if its session is over.
+    pub(super) fn stale(&self, now: Instant) -> Option<BrokerId> {
+        let (heard, broker) = self.longest_silent()?;
+        (now.since(heard) > self.session_timeout).then_some(broker)
+    }
+
+    /// When the next session may be over.
+    pub(super) fn next_check(&self) -> Option<Instant> {
+        // `hasValidSession` lets the last nanosecond count.
+        self.longest_silent().map(|(heard, _)| heard + self.session_timeout + Span::from_ns(1))
+    }
+
+    fn longest_silent(&self) -> Option<(Instant, BrokerId)> {
+        let unfenced = self.brokers.iter().filter(|(_, beat)| !beat.fenced);
+        unfenced.filter_map(|(id, beat)| Some((beat.heard?, *id))).min()
+    }
+
+    /// `calculateNextBrokerState`: what a broker was to the controller, and what it is from now on. `registered` is the offset of its
+    /// registration.
+    pub(super) fn next(&self, beat: &BrokerHeartbeat, registered: u64, leads: impl Fn() -> bool) -> (Control, Control) {
+        let Some(known) = self.brokers.get(&beat.broker) else { return (Control::Fenced, Control::Fenced) };
+        if let Some(offset) = known.shutdown_offset {
+            let others = self.brokers.values().filter(|other| !other.fenced && other.shutdown_offset.is_none());
+            let lowest = others.map(|other| other.metadata_offset).min().unwrap_or(i64::MAX);
+            let done = !leads() && offset <= lowest;
+            return (Control::ShuttingDown, if done { Control::ShutDownNow } else { Control::ShuttingDown });
+        }
+        let is_caught_up = beat.metadata_offset >= registered as i64;
+        match (known.fenced, beat.want_fence, beat.want_shut_down) {
+            (true, _, true) => (Control::Fenced, Control::ShutDownNow),
+            (true, false, false) if is_caught_up => (Control::Fenced, Control::Unfenced),
+            (true, _, false) => (Control::Fenced, Control::Fenced),
+            (false, true, false) => (Control::Unfenced, Control::Fenced),
+            (false, false, true) if leads() => (Control::Unfenced, Control::ShuttingDown),
+            (false, _, true) => (Control::Unfenced, Control::ShutDownNow),
+            (false, false, false) => (Control::Unfenced, Control::Unfenced),
+        }
+    }
+}

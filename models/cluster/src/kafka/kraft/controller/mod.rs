@@ -1,0 +1,377 @@
+//! `QuorumController`: the cluster's metadata as a state machine behind the quorum's log. The controller of the quorum's leader is the
+//! active one: it writes what the cluster asks for, the others follow.
+//!
+//! The active controller decides upon what it has written, committed or not, and answers when that is committed. One that cannot commit
+//! therefore goes on deciding, in its memory alone.
+//!
+//! | file | what | in Kafka |
+//! |---|---|---|
+//! | `heartbeats` | who lives | `BrokerHeartbeatManager` |
+//! | `brokers` | registration, fencing, shutdown | `ClusterControlManager`, `processBrokerHeartbeat` |
+//! | `partitions`, `change` | leaders and ISRs | `ReplicationControlManager`, `PartitionChangeBuilder` |
+//! | `topics`, `placement` | new topics | `createTopics`, `StripedReplicaPlacer` |
+
+mod brokers;
+mod change;
+mod heartbeats;
+mod partitions;
+mod placement;
+mod topics;
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use faultline_types::defect::Defects;
+use faultline_types::id::{BrokerId, TimerId};
+use faultline_types::observation::Observation;
+use faultline_types::time::{Instant, Span};
+
+use self::heartbeats::Heartbeats;
+use super::KraftTimer;
+use super::config::{QuorumConfig, ms};
+use super::image::Image;
+use super::raft::{Leadership, Raft, RaftEvent};
+use super::records::{Batch, Record};
+use super::rules::Rules;
+use super::snapshot::{Snapshot, SnapshotGenerator};
+use crate::kafka::config::BrokerConfig;
+use crate::kafka::protocol::{AlterPartitionResponse, ErrorCode, Frame, Origin, Request, Response};
+use crate::kafka::{Racks, Timer as KafkaTimer};
+use crate::world::{Ctx, Message, Timer};
+
+/// A controller.
+#[derive(Clone, Debug, Hash)]
+pub struct QuorumController {
+    me: BrokerId,
+    /// Options that apply to the cluster: `min.insync.replicas` and others.
+    config: Arc<BrokerConfig>,
+    quorum: Arc<QuorumConfig>,
+    rules: Rules,
+    racks: Racks,
+    defects: Defects,
+    /// As committed.
+    committed: Image,
+    /// The offset behind that.
+    committed_to: u64,
+    snapshots: SnapshotGenerator,
+    active: Option<Active>,
+}
+
+/// What only the active controller has.
+#[derive(Clone, Debug, Hash)]
+struct Active {
+    epoch: i32,
+    /// With what has been written and may never be committed.
+    image: Image,
+    heartbeats: Heartbeats,
+    /// Answers with the offset that has to be committed first (`deferredEventQueue`).
+    deferred: VecDeque<(u64, Origin, Response)>,
+    /// The last record that it has written, be it for nobody.
+    written: Option<u64>,
+    /// The next look for brokers whose session is over.
+    fencing: Option<(TimerId, Instant)>,
+    no_op: Option<TimerId>,
+    balance: Option<TimerId>,
+}
+
+/// The parts of the process that a controller works with.
+struct Io<'a, 'b> {
+    ctx: &'a mut Ctx<'b>,
+    raft: &'a mut Raft,
+}
+
+impl QuorumController {
+    /// A controller that knows nothing.
+    pub fn new(me: BrokerId, config: Arc<BrokerConfig>, quorum: Arc<QuorumConfig>, rules: Rules, racks: Racks) -> Self {
+        let (defects, committed) = (Defects::NONE, Image::default());
+        let snapshots = SnapshotGenerator::new(Arc::clone(&quorum));
+        Self { me, config, quorum, rules, racks, defects, committed, committed_to: 0, snapshots, active: None }
+    }
+
+    /// The same one with these defects.
+    #[must_use]
+    pub fn with_defects(self, defects: Defects) -> Self {
+        Self { defects, ..self }
+    }
+
+    /// Whether it takes itself for the active controller.
+    pub fn is_active(&self) -> bool {
+        self.active.is_some()
+    }
+
+    /// The metadata as this controller knows it, what it has written itself included.
+    pub fn image(&self) -> &Image {
+        self.active.as_ref().map_or(&self.committed, |active| &active.image)
+    }
+
+    /// Something happened in the quorum.
+    pub fn on_event(&mut self, ctx: &mut Ctx<'_>, raft: &mut Raft, event: RaftEvent) {
+        match event {
+            RaftEvent::Commit(batch) => {
+                self.on_commit(ctx, &batch);
+                if self.snapshots.on_commit(&batch, raft.high_watermark(), ctx.now) {
+                    raft.write_snapshot(ctx, self.committed_to, &self.committed);
+                }
+            }
+            RaftEvent::Snapshot(snapshot) => self.load(&snapshot, ctx.now),
+            RaftEvent::Leader(Leadership { epoch, leader }) => {
+                let leads = leader == Some(self.me);
+                match &mut self.active {
+                    Some(active) if leads => active.epoch = epoch,
+                    Some(_) => self.renounce(&mut Io { ctx, raft }),
+                    None if leads => self.claim(ctx, epoch),
+                    None => {}
+                }
+            }
+        }
+    }
+
+    /// `handleLoadSnapshot`. That never happens to the active controller, which knows more than any snapshot.
+    fn load(&mut self, snapshot: &Snapshot, now: Instant) {
+        self.committed = snapshot.image.clone();
+        self.committed_to = snapshot.id.end_offset;
+        self.snapshots.begin_anew(now);
+    }
+
+    fn on_commit(&mut self, ctx: &mut Ctx<'_>, batch: &Batch) {
+        for (record, offset) in batch.records.iter().zip(batch.base_offset..) {
+            self.committed.replay(record, offset);
+        }
+        self.committed_to = batch.next_offset();
+        ctx.observe(Observation::MetadataCommitted {
+            base_offset: batch.base_offset,
+            epoch: batch.epoch,
+            records: Arc::clone(&batch.records),
+        });
+        let Some(active) = &mut self.active else { return };
+        while let Some((_, origin, response)) =
+            active.deferred.pop_front_if(|(offset, ..)| *offset < batch.next_offset())
+        {
+            answer(ctx, origin, response);
+        }
+    }
+
+    /// `claim`.
+    fn claim(&mut self, ctx: &mut Ctx<'_>, epoch: i32) {
+        let image = self.committed.clone();
+        let heartbeats = Heartbeats::new(&image, self.quorum.session_timeout(), self.rules, ctx.now);
+        self.active = Some(Active {
+            epoch,
+            image,
+            heartbeats,
+            deferred: VecDeque::new(),
+            written: None,
+            fencing: None,
+            no_op: None,
+            balance: None,
+        });
+        ctx.observe(Observation::ActiveController { active: true });
+        ctx.observe(Observation::ControllerBegin { epoch });
+        ctx.observe(Observation::ControllerReady { epoch });
+        self.schedule_no_op(ctx);
+        self.schedule_fencing(ctx);
+        self.schedule_balance(ctx);
+    }
+
+    /// Somebody else leads, or the log cannot be written: what was not committed is forgotten.
+    fn renounce(&mut self, io: &mut Io<'_, '_>) {
+        let Some(active) = self.active.take() else { return };
+        for (_, origin, response) in active.deferred {
+            answer(io.ctx, origin, not_controller(&response));
+        }
+        let fencing = active.fencing.map(|(timer, _)| timer);
+        for timer in [fencing, active.no_op, active.balance].into_iter().flatten() {
+            io.ctx.cancel(timer);
+        }
+        io.ctx.observe(Observation::ActiveController { active: false });
+        io.ctx.observe(Observation::ControllerEnd { epoch: active.epoch });
+        io.raft.resign(io.ctx, active.epoch);
+    }
+
+    /// A request of a broker. One that is not for controllers is given back.
+    pub fn on_request(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        raft: &mut Raft,
+        origin: Origin,
+        request: Request,
+    ) -> Option<Request> {
+        let io = &mut Io { ctx, raft };
+        let refusal = match &request {
+            Request::BrokerRegistration(_) => Response::BrokerRegistration(Err(ErrorCode::NotController)),
+            Request::BrokerHeartbeat(_) => Response::BrokerHeartbeat(Err(ErrorCode::NotController)),
+            Request::AlterPartition(_) => Response::AlterPartition(AlterPartitionResponse {
+                error: ErrorCode::NotController,
+                partitions: Vec::new(),
+            }),
+            Request::AllocateProducerIds { .. } => Response::AllocateProducerIds(Err(ErrorCode::NotController)),
+            Request::CreateTopics { topics, .. } => {
+                Response::CreateTopics(topics.iter().map(|(topic, ..)| (*topic, ErrorCode::NotController)).collect())
+            }
+            _ => return Some(request),
+        };
+        if self.active.is_none() {
+            answer(io.ctx, origin, refusal);
+            return None;
+        }
+        match request {
+            Request::BrokerRegistration(registration) => self.register(io, origin, registration),
+            Request::BrokerHeartbeat(heartbeat) => self.heartbeat(io, origin, heartbeat),
+            Request::AlterPartition(request) => self.alter_partition(io, origin, &request),
+            Request::AllocateProducerIds { broker, broker_epoch } => {
+                let next = self.image().next_producer_id();
+                let known = self.image().broker(broker).map(|known| known.broker_epoch);
+                if known != Some(broker_epoch) {
+                    answer(io.ctx, origin, Response::AllocateProducerIds(Err(ErrorCode::StaleBrokerEpoch)));
+                } else {
+                    let record = Record::ProducerIds { broker, next: next + u64::from(PRODUCER_IDS) };
+                    let response = Response::AllocateProducerIds(Ok((next, PRODUCER_IDS)));
+                    self.write(io, vec![record], Some((origin, response)));
+                }
+            }
+            Request::CreateTopics { topics, .. } => self.create_topics(io, origin, &topics),
+            _ => {}
+        }
+        None
+    }
+
+    /// `ControllerWriteEvent`: takes the records at once, and answers when they are committed; if there are none, when everything is that
+    /// the answer may rest on. Returns the offset of the last one.
+    fn write(&mut self, io: &mut Io<'_, '_>, records: Vec<Record>, reply: Option<(Origin, Response)>) -> Option<u64> {
+        let active = self.active.as_mut()?;
+        if records.is_empty() {
+            // Records of its own count, too: one that cannot commit them answers nobody, not even heartbeats.
+            match (reply, active.written.filter(|offset| *offset >= self.committed_to)) {
+                (Some((origin, response)), Some(offset)) => active.deferred.push_back((offset, origin, response)),
+                (Some((origin, response)), None) => answer(io.ctx, origin, response),
+                (None, _) => {}
+            }
+            return io.raft.next_offset().checked_sub(1);
+        }
+        let first = io.raft.next_offset();
+        for (record, offset) in records.iter().zip(first..) {
+            active.image.replay(record, offset);
+        }
+        // The answer has to be there before the records are committed, which a single voter does at once.
+        let last = first + records.len() as u64 - 1;
+        active.written = Some(last);
+        active.deferred.extend(reply.map(|(origin, response)| (last, origin, response)));
+        let epoch = active.epoch;
+        if io.raft.append(io.ctx, epoch, records).is_none() {
+            self.renounce(io);
+            return None;
+        }
+        self.schedule_balance(io.ctx);
+        Some(last)
+    }
+
+    /// One of its timers fired.
+    pub fn on_timer(&mut self, ctx: &mut Ctx<'_>, raft: &mut Raft, timer: KraftTimer) {
+        let Some(active) = &mut self.active else { return };
+        let io = &mut Io { ctx, raft };
+        match timer {
+            KraftTimer::NoOp => {
+                active.no_op = None;
+                self.schedule_no_op(io.ctx);
+                self.write(io, vec![Record::NoOp], None);
+            }
+            KraftTimer::Fencing => {
+                active.fencing = None;
+                let fenced = self.fence_one(io);
+                if fenced && self.rules.samples_sessions {
+                    self.look_for_silence(io.ctx, AT_ONCE);
+                } else {
+                    self.schedule_fencing(io.ctx);
+                }
+            }
+            KraftTimer::Balance => {
+                active.balance = None;
+                let records = self.balance_leaders();
+                self.write(io, records, None);
+                self.schedule_balance(io.ctx);
+            }
+            // The quorum's, and those of brokers.
+            KraftTimer::Raft
+            | KraftTimer::Heartbeat
+            | KraftTimer::HeartbeatExpiry
+            | KraftTimer::RegistrationDeadline
+            | KraftTimer::ShutdownDeadline
+            | KraftTimer::LogDirDeadline(_)
+            | KraftTimer::ChangeVoters(_)
+            | KraftTimer::UpgradeVersion => {}
+        }
+    }
+
+    fn schedule_no_op(&mut self, ctx: &mut Ctx<'_>) {
+        let interval = ms(self.quorum.max_idle_interval_ms);
+        if let Some(active) = self.active.as_mut().filter(|_| interval > Span::ZERO) {
+            active.no_op = Some(set_timer(ctx, interval, KraftTimer::NoOp));
+        }
+    }
+
+    /// `rescheduleMaybeFenceStaleBrokers`: an earlier look stays as it is. Since 4.0 there is always one (`maybeFenceStaleBrokerPeriodNs`).
+    fn schedule_fencing(&mut self, ctx: &mut Ctx<'_>) {
+        let Some(active) = &mut self.active else { return };
+        if self.rules.samples_sessions {
+            if active.fencing.is_none() {
+                self.look_for_silence(ctx, self.quorum.session_timeout() / 8);
+            }
+            return;
+        }
+        let Some(next) = active.heartbeats.next_check() else { return };
+        if active.fencing.is_some_and(|(_, at)| at <= next) {
+            return;
+        }
+        if let Some((timer, _)) = active.fencing.take() {
+            ctx.cancel(timer);
+        }
+        active.fencing = Some((set_timer(ctx, next - ctx.now, KraftTimer::Fencing), next));
+    }
+
+    /// An event takes some time, and the next look counts from its end: the eighth one comes just after the session that began with it.
+    fn look_for_silence(&mut self, ctx: &mut Ctx<'_>, after: Span) {
+        let after = after + Span::from_ns(1);
+        if let Some(active) = &mut self.active {
+            active.fencing = Some((set_timer(ctx, after, KraftTimer::Fencing), ctx.now + after));
+        }
+    }
+
+    /// Schedules the next election of preferred leaders; see [`Rules::periodic_leader_balance`].
+    fn schedule_balance(&mut self, ctx: &mut Ctx<'_>) {
+        let Some(active) = &mut self.active else { return };
+        if active.balance.is_none()
+            && self.config.auto_leader_rebalance_enable
+            && (self.rules.periodic_leader_balance || partitions::is_imbalanced(&active.image))
+        {
+            let interval = Span::from_secs(self.config.leader_imbalance_check_interval_seconds.into());
+            active.balance = Some(set_timer(ctx, interval, KraftTimer::Balance));
+        }
+    }
+}
+
+/// The refusal that fits an answer which never came to be.
+fn not_controller(response: &Response) -> Response {
+    let error = ErrorCode::NotController;
+    match response {
+        Response::BrokerRegistration(_) => Response::BrokerRegistration(Err(error)),
+        Response::BrokerHeartbeat(_) => Response::BrokerHeartbeat(Err(error)),
+        Response::AllocateProducerIds(_) => Response::AllocateProducerIds(Err(error)),
+        Response::CreateTopics(topics) => {
+            Response::CreateTopics(topics.iter().map(|(topic, _)| (*topic, error)).collect())
+        }
+        _ => Response::AlterPartition(AlterPartitionResponse { error, partitions: Vec::new() }),
+    }
+}
+
+fn answer(ctx: &mut Ctx<'_>, origin: Origin, response: Response) {
+    ctx.send(origin.conn, Message::Kafka(Frame::response(origin.correlation, response)));
+}
+
+fn set_timer(ctx: &mut Ctx<'_>, after: Span, timer: KraftTimer) -> TimerId {
+    ctx.set_timer(after, Timer::Kafka(KafkaTimer::Kraft(timer)))
+}
+
+/// Before a periodic task runs again that has left something to do (`PeriodicTaskControlManager.nextDelayTimeNs`).
+const AT_ONCE: Span = Span::from_ms(10);
+/// `ProducerIdsBlock.PRODUCER_ID_BLOCK_SIZE`.
+const PRODUCER_IDS: u32 = 1_000;

@@ -1,0 +1,159 @@
+//! Leaders and ISRs (`ReplicationControlManager`).
+
+use std::collections::BTreeSet;
+
+use faultline_types::id::{BrokerId, TopicPartition};
+
+use super::change::{Election, Terms, Wish};
+use super::{Io, QuorumController, answer};
+use crate::kafka::kraft::image::{Image, PartitionImage};
+use crate::kafka::kraft::records::Record;
+use crate::kafka::protocol::{
+    AlterPartitionItem, AlterPartitionRequest, AlterPartitionResponse, ErrorCode, LeaderAndIsr, Origin, Response,
+};
+
+/// Whether a partition is not led by its preferred replica.
+pub(super) fn is_imbalanced(image: &Image) -> bool {
+    image.partitions().any(|(_, partition)| !is_led_by_preferred(partition))
+}
+
+fn is_led_by_preferred(partition: &PartitionImage) -> bool {
+    partition.state.leader.as_ref() == partition.replicas.first()
+}
+
+impl QuorumController {
+    fn terms(&self, partition: &PartitionImage) -> Terms {
+        let is_unclean = self.config.unclean_leader_election_enable && self.rules.unclean_elections;
+        let election = if is_unclean { Election::Unclean } else { Election::Online };
+        // `getTopicEffectiveMinIsr`.
+        let min_isr = partition.replicas.len().min(self.config.min_insync_replicas as usize);
+        Terms { election, eligible_below: self.rules.eligible_replicas.then_some(min_isr) }
+    }
+
+    /// `generateLeaderAndIsrUpdates`: changes the partitions that `concerned` picks.
+    fn updates(
+        &self,
+        concerned: impl Fn(TopicPartition, &PartitionImage) -> bool,
+        gone: Option<BrokerId>,
+        back: Option<BrokerId>,
+        unclean: Option<BrokerId>,
+    ) -> Vec<Record> {
+        let image = self.image();
+        let leaves = |broker: BrokerId| Some(broker) == gone || Some(broker) == unclean;
+        let is_available = |broker| !leaves(broker) && (Some(broker) == back || image.is_active(broker));
+        let change = |(partition, before): (TopicPartition, &PartitionImage)| {
+            let isr = before.state.isr.iter().copied().filter(|broker| !leaves(*broker)).collect();
+            let wish = Wish { partition, before, isr, recovering: before.state.recovering, unclean };
+            wish.record(self.terms(before), |broker| is_available(broker) && !image.is_offline(broker, partition))
+        };
+        image.partitions().filter(|(id, partition)| concerned(*id, partition)).filter_map(change).collect()
+    }
+
+    /// A broker is out of use: it leaves all ISRs, and others lead.
+    pub(super) fn without(&self, broker: BrokerId) -> Vec<Record> {
+        self.updates(|_, partition| partition.state.isr.contains(&broker), Some(broker), None, None)
+    }
+
+    /// `handleBrokerUnfenced`: a broker is there again, and may lead what nobody leads.
+    pub(super) fn after_return(&self, broker: BrokerId) -> Vec<Record> {
+        self.updates(|_, partition| partition.state.leader.is_none(), None, Some(broker), None)
+    }
+
+    /// `handleBrokerUncleanShutdown`.
+    pub(super) fn after_unclean_stop(&self, broker: BrokerId) -> Vec<Record> {
+        let holds = |_, partition: &PartitionImage| {
+            partition.state.isr.contains(&broker) || partition.eligible.contains(&broker)
+        };
+        self.updates(holds, None, None, Some(broker))
+    }
+
+    /// `handleDirectoriesOffline`: replicas that are newly reported offline leave their ISRs and lose leadership.
+    pub(super) fn after_log_dir_failure(&self, broker: BrokerId, offline: &[TopicPartition]) -> Vec<Record> {
+        let new: BTreeSet<_> = offline.iter().copied().filter(|id| !self.image().is_offline(broker, *id)).collect();
+        if new.is_empty() {
+            return Vec::new();
+        }
+        let mut records = self.updates(|id, _| new.contains(&id), Some(broker), None, None);
+        records.push(Record::OfflineReplicas { broker, partitions: new.into_iter().collect() });
+        records
+    }
+
+    /// `maybeBalancePartitionLeaders`.
+    pub(super) fn balance_leaders(&self) -> Vec<Record> {
+        let image = self.image();
+        let change = |(partition, before): (TopicPartition, &PartitionImage)| {
+            let terms = Terms { election: Election::Preferred, ..self.terms(before) };
+            let isr = before.state.isr.to_vec();
+            let wish = Wish { partition, before, isr, recovering: before.state.recovering, unclean: None };
+            wish.record(terms, |broker| image.may_lead(broker, partition))
+        };
+        image.partitions().filter(|(_, partition)| !is_led_by_preferred(partition)).filter_map(change).collect()
+    }
+
+    /// `alterPartition`.
+    pub(super) fn alter_partition(&mut self, io: &mut Io<'_, '_>, origin: Origin, request: &AlterPartitionRequest) {
+        let image = self.image();
+        if image.broker(request.broker).map(|known| known.broker_epoch) != Some(request.broker_epoch) {
+            let response = AlterPartitionResponse { error: ErrorCode::StaleBrokerEpoch, partitions: Vec::new() };
+            return answer(io.ctx, origin, Response::AlterPartition(response));
+        }
+        let (mut records, mut partitions) = (Vec::new(), Vec::with_capacity(request.partitions.len()));
+        for item in &request.partitions {
+            let result = self.alter_one(request.broker, item).map(|(record, state)| {
+                records.extend(record);
+                state
+            });
+            partitions.push((item.partition, result));
+        }
+        let response = Response::AlterPartition(AlterPartitionResponse { error: ErrorCode::None, partitions });
+        self.write(io, records, Some((origin, response)));
+    }
+
+    /// The record of a change that is allowed, unless it changes nothing, and the state that results.
+    fn alter_one(
+        &self,
+        asker: BrokerId,
+        item: &AlterPartitionItem,
+    ) -> Result<(Option<Record>, LeaderAndIsr), ErrorCode> {
+        let before = self.image().partition(item.partition).ok_or(ErrorCode::UnknownTopicOrPartition)?;
+        self.check(asker, item, before)?;
+        let (isr, recovering) = (item.new_isr.to_vec(), item.recovering);
+        let wish = Wish { partition: item.partition, before, isr, recovering, unclean: None };
+        let record = wish.record(self.terms(before), |broker| self.image().may_lead(broker, item.partition));
+        let state = match &record {
+            Some(Record::PartitionChange { state, .. }) => LeaderAndIsr::clone(state),
+            _ => LeaderAndIsr::clone(&before.state),
+        };
+        Ok((record, state))
+    }
+
+    /// `validateAlterPartitionData`, in its order.
+    fn check(&self, asker: BrokerId, item: &AlterPartitionItem, before: &PartitionImage) -> Result<(), ErrorCode> {
+        let known = &before.state;
+        // Whoever knows more than this controller has heard of another one.
+        if item.leader_epoch > known.leader_epoch || item.partition_epoch > known.partition_epoch {
+            return Err(ErrorCode::NotController);
+        }
+        if item.leader_epoch < known.leader_epoch {
+            return Err(ErrorCode::FencedLeaderEpoch);
+        }
+        if known.leader != Some(asker) {
+            return Err(ErrorCode::InvalidRequest);
+        }
+        if item.partition_epoch < known.partition_epoch {
+            return Err(ErrorCode::InvalidUpdateVersion);
+        }
+        let is_sound = item.new_isr.contains(&asker) && item.new_isr.iter().all(|id| before.replicas.contains(id));
+        if !is_sound || item.recovering && (item.new_isr.len() > 1 || !known.recovering) {
+            return Err(ErrorCode::InvalidRequest);
+        }
+        let image = self.image();
+        // KIP-903: a follower that has restarted since its fetch may have lost the records that qualified it.
+        let has_restarted =
+            |(broker, epoch): &(BrokerId, i64)| image.broker(*broker).is_some_and(|now| now.broker_epoch != *epoch);
+        if item.new_isr.iter().any(|broker| !image.is_active(*broker)) || item.broker_epochs.iter().any(has_restarted) {
+            return Err(ErrorCode::IneligibleReplica);
+        }
+        Ok(())
+    }
+}

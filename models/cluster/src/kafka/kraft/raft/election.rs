@@ -1,0 +1,404 @@
+//! Epochs, votes and changes of the role (`QuorumState`, and the handlers of Vote, BeginQuorumEpoch and EndQuorumEpoch).
+
+use faultline_types::defect::Defect;
+use faultline_types::id::BrokerId;
+use faultline_types::time::{Instant, Span};
+
+use super::Raft;
+use super::disk::Election;
+use super::leader::Leading;
+use super::role::{Nomination, Role, WayBack};
+use crate::kafka::kraft::config::ms;
+use crate::kafka::kraft::messages::{RaftAnswer, RaftRequest, RaftResponse};
+use crate::kafka::kraft::records::Record;
+use crate::kafka::kraft::voters::VoterChangeEnd;
+use crate::kafka::protocol::ErrorCode;
+use crate::world::Ctx;
+
+impl Raft {
+    /// `QuorumState.initialize`: what the disk allows. Nobody leads twice in an epoch.
+    pub(super) fn take_first_role(&mut self, ctx: &mut Ctx<'_>) {
+        let me = self.spec.me;
+        let log_epoch = self.disk.log().last_epoch();
+        if self.disk.election.epoch < log_epoch {
+            self.disk.election = Election { epoch: log_epoch, ..Election::default() };
+        }
+        let Election { leader, voted, .. } = self.disk.election;
+        if leader == Some(me) && self.spec.defects.has(Defect::LeaderResumesSameEpoch) {
+            return self.become_leader(ctx);
+        }
+        // Since 4.0 a vote for itself is kept beside the name of whoever has won that election, and counts first.
+        let stands = voted == Some(me) && (leader.is_none() || self.spec.rules.pre_vote);
+        if stands && !self.is_voter() && leader != Some(me) && self.spec.defects.has(Defect::RemovedCandidate) {
+            return ctx.exit(NO_VOTER);
+        }
+        let deadline = self.election_deadline(ctx);
+        self.role = if leader == Some(me) {
+            let untold = self.others().into_iter().map(|voter| voter.node).collect();
+            // Who has been removed since waits as well.
+            let deadline = if self.is_voter() { deadline } else { self.random_deadline(ctx) };
+            Role::Resigned { untold, successors: Vec::new(), deadline }
+        } else if stands && self.is_voter() {
+            self.disk.election.leader = None;
+            Role::Candidate(Nomination::new(me, self.voters().len(), 1, deadline))
+        } else if let Some(leader) = leader.filter(|leader| self.voters().of(*leader).is_some()) {
+            self.following(leader, ctx.now)
+        } else {
+            Role::Unattached { deadline }
+        };
+        self.observe_role(ctx);
+        self.tell_leadership();
+        // `isOnlyVoter`: nobody to wait for.
+        if self.is_voter() && self.voters().len() == 1 {
+            self.become_candidate(ctx, 1);
+        }
+    }
+
+    pub(super) fn on_election_request(&mut self, ctx: &mut Ctx<'_>, request: &RaftRequest) -> RaftResponse {
+        let known = self.disk.election.epoch;
+        match request {
+            RaftRequest::Vote { epoch, .. }
+            | RaftRequest::BeginQuorumEpoch { epoch, .. }
+            | RaftRequest::EndQuorumEpoch { epoch, .. }
+                if *epoch < known =>
+            {
+                let answer = match request {
+                    RaftRequest::Vote { .. } => RaftAnswer::Vote { granted: false },
+                    _ => RaftAnswer::Heard,
+                };
+                self.response(ErrorCode::FencedLeaderEpoch, answer)
+            }
+            RaftRequest::Vote { candidate, epoch, last_epoch, end, pre_vote, voter } => {
+                if *epoch > known {
+                    self.become_unattached(ctx, *epoch);
+                }
+                if *voter != self.disk.directory {
+                    // Meant for the disk that was here before.
+                    return self.response(ErrorCode::InvalidVoterKey, RaftAnswer::Vote { granted: false });
+                }
+                let granted = self.on_vote_request(ctx, *candidate, (*last_epoch, *end), *pre_vote);
+                self.response(ErrorCode::None, RaftAnswer::Vote { granted })
+            }
+            RaftRequest::BeginQuorumEpoch { leader, epoch } => {
+                self.learn(ctx, Some(*leader), *epoch);
+                self.response(ErrorCode::None, RaftAnswer::Heard)
+            }
+            RaftRequest::EndQuorumEpoch { leader, epoch, successors } => {
+                self.learn(ctx, Some(*leader), *epoch);
+                let wait = self.succession_wait(successors);
+                if let Role::Follower { leader: followed, deadline, .. } = &mut self.role
+                    && followed == leader
+                {
+                    *deadline = ctx.now + wait;
+                }
+                self.response(ErrorCode::None, RaftAnswer::Heard)
+            }
+            RaftRequest::Fetch { .. }
+            | RaftRequest::FetchSnapshot { .. }
+            | RaftRequest::ApiVersions
+            | RaftRequest::ChangeVoters(_) => self.response(ErrorCode::InvalidRequest, RaftAnswer::Heard),
+        }
+    }
+
+    /// `handleVoteRequest`. `log` is the last epoch of the candidate's log, and its end.
+    fn on_vote_request(&mut self, ctx: &mut Ctx<'_>, candidate: BrokerId, log: (i32, u64), asks: bool) -> bool {
+        let own = self.disk.log();
+        let up_to_date = log >= (own.last_epoch(), own.end());
+        let Election { leader, voted, .. } = self.disk.election;
+        if asks {
+            // Who hears the leader has no use for another one.
+            return up_to_date && !matches!(self.role, Role::Leader(_) | Role::Follower { has_fetched: true, .. });
+        }
+        let open = matches!(self.role, Role::Unattached { .. } | Role::Prospective(_));
+        let granted = open
+            && match voted {
+                Some(voted) => voted == candidate,
+                None => leader.is_none() && up_to_date,
+            };
+        if granted && voted.is_none() {
+            self.store(ctx, Election { voted: Some(candidate), ..self.disk.election });
+            // The candidate has as good a chance as this node: it waits anew.
+            let renewed = self.election_deadline(ctx);
+            match &mut self.role {
+                Role::Unattached { deadline } => *deadline = renewed,
+                Role::Prospective(nomination) => nomination.deadline = renewed,
+                _ => {}
+            }
+        }
+        granted
+    }
+
+    /// `handleVoteResponse`.
+    pub(super) fn on_vote(&mut self, ctx: &mut Ctx<'_>, from: BrokerId, granted: bool) {
+        let voters = self.voters().len();
+        let (Role::Candidate(nomination) | Role::Prospective(nomination)) = &mut self.role else { return };
+        nomination.record(from, granted);
+        let (won, lost, attempt) = (nomination.is_won(), nomination.is_lost(voters), nomination.attempt);
+        let is_candidate = matches!(self.role, Role::Candidate(_));
+        if won && is_candidate {
+            self.become_leader(ctx);
+        } else if won {
+            self.become_candidate(ctx, attempt);
+        } else if lost && is_candidate && !self.spec.rules.full_wait {
+            let pause = self.election_pause(ctx, attempt);
+            self.pause_until(ctx.now + pause);
+        }
+    }
+
+    /// `maybeHandleCommonResponse`. Returns whether the answer is for the role that the node has now.
+    pub(super) fn on_common_response(&mut self, ctx: &mut Ctx<'_>, response: &RaftResponse) -> bool {
+        let known = self.disk.election.epoch;
+        let refused = matches!(response.error, ErrorCode::FencedLeaderEpoch | ErrorCode::NotLeaderOrFollower);
+        if response.epoch < known || response.error == ErrorCode::UnknownLeaderEpoch {
+            return false;
+        }
+        if response.epoch > known || refused {
+            self.learn(ctx, response.leader, response.epoch);
+            return false;
+        }
+        let knows_id_alone = matches!(self.role, Role::Unattached { .. }) && self.disk.election.leader.is_some();
+        if knows_id_alone && self.spec.defects.has(Defect::LeaderWithoutAddress) {
+            // Only the leader itself answers without an error, and the thread takes this node for its follower by now.
+            ctx.exit(NO_FOLLOWER);
+            return false;
+        }
+        if response.leader.is_some() && (knows_id_alone || self.disk.election.leader.is_none()) {
+            self.learn(ctx, response.leader, response.epoch);
+        }
+        response.error == ErrorCode::None
+    }
+
+    /// Whether this node knows who leads, and not where that one listens: an earlier life has written it down, and the log does not tell of it.
+    fn lacks_way_to_leader(&self) -> bool {
+        self.disk.election.leader.is_some()
+            && match &self.role {
+                Role::Unattached { .. } => true,
+                Role::Prospective(nomination) => nomination.way_back == WayBack::Unknown,
+                _ => false,
+            }
+    }
+
+    /// `maybeTransition`: somebody told of an epoch, and perhaps of its leader.
+    fn learn(&mut self, ctx: &mut Ctx<'_>, leader: Option<BrokerId>, epoch: i32) {
+        let Election { epoch: known, leader: known_leader, .. } = self.disk.election;
+        let contradicts = epoch == known && leader.is_some() && known_leader.is_some() && leader != known_leader;
+        // A node that has led in this epoch and was started again is told of itself.
+        let of_itself = leader == Some(self.spec.me) && !matches!(self.role, Role::Leader(_));
+        if contradicts || of_itself && epoch >= known && !matches!(self.role, Role::Resigned { .. }) {
+            return ctx.exit(TWO_LEADERS);
+        }
+        match leader {
+            Some(leader)
+                if leader != self.spec.me
+                    && (epoch > known || known_leader.is_none() || self.lacks_way_to_leader()) =>
+            {
+                self.become_follower(ctx, leader, epoch);
+            }
+            None if epoch > known => self.become_unattached(ctx, epoch),
+            _ => {}
+        }
+    }
+
+    /// Nobody is heard of: this node stands for election, or asks first whether it should.
+    pub(super) fn stand(&mut self, ctx: &mut Ctx<'_>) {
+        if self.spec.rules.pre_vote {
+            self.ask_first(ctx);
+        } else {
+            self.become_candidate(ctx, 1);
+        }
+    }
+
+    /// The pause after a lost election is over.
+    pub(super) fn stand_again(&mut self, ctx: &mut Ctx<'_>) {
+        if self.spec.rules.pre_vote {
+            self.ask_first(ctx);
+        } else {
+            let attempt = self.attempt();
+            self.become_candidate(ctx, attempt + 1);
+        }
+    }
+
+    /// `transitionToProspective`. Nothing is stored.
+    pub(super) fn ask_first(&mut self, ctx: &mut Ctx<'_>) {
+        let attempt = self.attempt() + 1;
+        let deadline = self.election_deadline(ctx);
+        let mut nomination = Nomination::new(self.spec.me, self.voters().len(), attempt, deadline);
+        if self.lacks_way_to_leader() {
+            nomination.way_back = WayBack::Unknown;
+        }
+        let won = nomination.is_won();
+        self.role = Role::Prospective(nomination);
+        self.changed_role(ctx);
+        if won {
+            self.become_candidate(ctx, attempt);
+        }
+    }
+
+    /// Too few would vote for this node, or too few have answered: it goes on as before.
+    pub(super) fn give_up_asking(&mut self, ctx: &mut Ctx<'_>, lost: bool) {
+        let Role::Prospective(nomination) = &self.role else { return };
+        let (left, way_back) = (nomination.deadline, nomination.way_back);
+        let known = self.disk.election.leader.filter(|leader| *leader != self.spec.me && way_back == WayBack::Open);
+        self.role = match known {
+            Some(leader) => self.following(leader, ctx.now),
+            None => Role::Unattached { deadline: if lost { self.election_deadline(ctx) } else { left } },
+        };
+        self.changed_role(ctx);
+    }
+
+    fn become_candidate(&mut self, ctx: &mut Ctx<'_>, attempt: u32) {
+        let me = self.spec.me;
+        let epoch = self.disk.election.epoch + 1;
+        let nomination = Nomination::new(me, self.voters().len(), attempt, self.election_deadline(ctx));
+        let won = nomination.is_won();
+        self.role = Role::Candidate(nomination);
+        self.store(ctx, Election { epoch, leader: None, voted: Some(me) });
+        self.changed_role(ctx);
+        if won {
+            self.become_leader(ctx);
+        }
+    }
+
+    fn become_leader(&mut self, ctx: &mut Ctx<'_>) {
+        let me = self.spec.me;
+        let fetch_timeout = self.spec.config.fetch_timeout();
+        let quorum_timeout = self.spec.rules.check_quorum.then(|| fetch_timeout + fetch_timeout / 2);
+        let start = self.disk.log().end();
+        let voters = self.voters().clone();
+        let mut leading = Leading::new(self.replica(), voters.clone(), start, ctx.now, quorum_timeout);
+        if self.spec.defects.has(Defect::CommitPreviousEpoch) {
+            leading.least = start;
+        }
+        let mut records = vec![Record::LeaderChange { leader: me }];
+        if self.spec.initial.is_some() && self.disk.log().voters().is_none() {
+            // From now on the log tells who votes, no longer what each disk was formatted with.
+            records.push(Record::Voters(voters));
+        }
+        leading.add(records, ctx.now);
+        self.role = Role::Leader(Box::new(leading));
+        self.high_watermark = None;
+        self.store(ctx, Election { leader: Some(me), ..self.disk.election });
+        self.disk.begin_epoch();
+        self.changed_role(ctx);
+    }
+
+    fn following(&self, leader: BrokerId, now: Instant) -> Role {
+        let deadline = now + self.spec.config.fetch_timeout();
+        Role::Follower { leader, deadline, has_fetched: false, snapshot: None, joins_at: deadline }
+    }
+
+    fn become_follower(&mut self, ctx: &mut Ctx<'_>, leader: BrokerId, epoch: i32) {
+        self.end_change(ctx, VoterChangeEnd::LeaderGone);
+        let voted = self.disk.election.voted.filter(|_| epoch == self.disk.election.epoch);
+        self.role = self.following(leader, ctx.now);
+        self.store(ctx, Election { epoch, leader: Some(leader), voted });
+        self.changed_role(ctx);
+        // They are to ask the new leader without waiting.
+        self.refuse_waiting(ctx);
+    }
+
+    /// Another epoch, whose leader is not known. Who was about to stand for election waits no longer for it: a stream of new epochs would
+    /// postpone that for ever.
+    fn become_unattached(&mut self, ctx: &mut Ctx<'_>, epoch: i32) {
+        self.end_change(ctx, VoterChangeEnd::LeaderGone);
+        let deadline = match &self.role {
+            _ if !self.is_voter() => Instant::MAX,
+            Role::Unattached { deadline } => *deadline,
+            Role::Candidate(nomination) => nomination.deadline,
+            Role::Prospective(nomination) if !nomination.is_lost(self.voters().len()) => nomination.deadline,
+            Role::Resigned { deadline, .. } if self.spec.rules.pre_vote => *deadline,
+            _ => self.election_deadline(ctx),
+        };
+        self.role = Role::Unattached { deadline };
+        self.store(ctx, Election { epoch, leader: None, voted: None });
+        self.changed_role(ctx);
+    }
+
+    /// `transitionToResigned`: told to end, or left without a majority. The state machine is not told: it finds out when it writes.
+    pub(super) fn step_down(&mut self, ctx: &mut Ctx<'_>) {
+        self.end_change(ctx, VoterChangeEnd::LeaderGone);
+        let Role::Leader(leading) = &self.role else { return };
+        let successors = leading.successors();
+        self.refuse_waiting(ctx);
+        let untold = successors.iter().copied().collect();
+        self.role = Role::Resigned { untold, successors, deadline: self.random_deadline(ctx) };
+        self.high_watermark = None;
+        self.network.forget_all();
+        self.observe_role(ctx);
+    }
+
+    /// Who has resigned waits for others to lead, but not for ever.
+    pub(super) fn leave_resignation(&mut self, ctx: &mut Ctx<'_>) {
+        if self.spec.rules.pre_vote || !self.is_voter() {
+            self.become_unattached(ctx, self.disk.election.epoch + 1);
+        } else {
+            self.become_candidate(ctx, 1);
+        }
+    }
+
+    fn changed_role(&mut self, ctx: &mut Ctx<'_>) {
+        self.network.forget_all();
+        self.observe_role(ctx);
+        self.tell_leadership();
+    }
+
+    fn store(&mut self, ctx: &mut Ctx<'_>, election: Election) {
+        if self.disk.store(ctx, election).is_err() {
+            ctx.exit(super::DISK_FAILED);
+        }
+    }
+
+    fn attempt(&self) -> u32 {
+        match &self.role {
+            Role::Candidate(nomination) | Role::Prospective(nomination) => nomination.attempt,
+            _ => 0,
+        }
+    }
+
+    pub(super) fn pause_until(&mut self, until: Instant) {
+        if let Role::Candidate(nomination) = &mut self.role {
+            nomination.pause.get_or_insert(until);
+        }
+    }
+
+    /// `randomElectionTimeoutMs`: once to twice the option. Observers are never elected.
+    fn election_deadline(&self, ctx: &mut Ctx<'_>) -> Instant {
+        if !self.is_voter() {
+            return Instant::MAX;
+        }
+        self.random_deadline(ctx)
+    }
+
+    fn random_deadline(&self, ctx: &mut Ctx<'_>) -> Instant {
+        let least = u64::from(self.spec.config.election_timeout_ms);
+        ctx.now + Span::from_ms(least + ctx.random.below(least))
+    }
+
+    /// `binaryExponentialElectionBackoffMs`.
+    pub(super) fn election_pause(&self, ctx: &mut Ctx<'_>, attempt: u32) -> Span {
+        let most = 2u64 << attempt.saturating_sub(1).min(20);
+        (ELECTION_BACKOFF * ctx.random.below(most)).min(ms(self.spec.config.election_backoff_max_ms))
+    }
+
+    /// `strictExponentialElectionBackoffMs`: the first successor stands at once, the others later, in their order.
+    fn succession_wait(&self, successors: &[BrokerId]) -> Span {
+        let most = self.spec.config.election_backoff_max_ms;
+        match successors.iter().position(|successor| *successor == self.spec.me) {
+            Some(0) => Span::ZERO,
+            Some(position) => {
+                let first = u64::from(most) >> (successors.len() - 1).min(32);
+                Span::from_ms((first << (position - 1).min(31)).min(most.into()))
+            }
+            None => ms(most),
+        }
+    }
+}
+
+/// `RETRY_BACKOFF_BASE_MS`.
+const ELECTION_BACKOFF: Span = Span::from_ms(100);
+/// `IllegalArgumentException` in the constructor of `CandidateState`.
+const NO_VOTER: &str = "it has stood for election in this epoch of the metadata quorum, and votes no longer";
+/// `IllegalStateException` in `QuorumState.followerStateOrThrow`.
+const NO_FOLLOWER: &str = "an answer of the metadata quorum's leader came to a node that does not follow it";
+/// `IllegalStateException` in `maybeTransition`.
+const TWO_LEADERS: &str = "told of two leaders in one epoch of the metadata quorum";

@@ -1,0 +1,218 @@
+//! How the log gets from the leader to the others.
+
+use std::sync::Arc;
+
+use faultline_types::observation::Observation;
+use faultline_types::time::Instant;
+
+use super::Raft;
+use super::role::Role;
+use crate::kafka::kraft::messages::{RaftAnswer, RaftRequest, RaftResponse};
+use crate::kafka::kraft::records::{Batch, Record};
+use crate::kafka::kraft::voters::Replica;
+use crate::kafka::protocol::{EpochEnd, ErrorCode, Origin};
+use crate::world::Ctx;
+
+/// A fetch that found nothing new.
+#[derive(Clone, Debug, Hash)]
+pub(super) struct Waiting {
+    origin: Origin,
+    fetch: Fetch,
+    until: Instant,
+    /// What it is told if nothing comes, as it was when it asked.
+    empty: RaftResponse,
+}
+
+/// What a node asks for.
+#[derive(Clone, Copy, Debug, Hash)]
+struct Fetch {
+    replica: Replica,
+    epoch: i32,
+    offset: u64,
+    last_epoch: i32,
+    high_watermark: Option<u64>,
+}
+
+impl Raft {
+    /// `handleFetchRequest`.
+    pub(super) fn on_fetch(&mut self, ctx: &mut Ctx<'_>, origin: Origin, request: RaftRequest) {
+        let RaftRequest::Fetch { replica, epoch, offset, last_epoch, high_watermark, max_wait } = request else {
+            return;
+        };
+        let fetch = Fetch { replica, epoch, offset, last_epoch, high_watermark };
+        let response = self.answer_fetch(ctx, fetch);
+        let waits = match &response.answer {
+            RaftAnswer::Fetch { diverging: None, batches, high_watermark: known } => {
+                let news = self.spec.rules.wake_on_high_watermark && *known > high_watermark;
+                response.error == ErrorCode::None && batches.is_empty() && !news
+            }
+            _ => false,
+        };
+        if waits {
+            self.waiting.push_back(Waiting { origin, fetch, until: ctx.now + max_wait, empty: response });
+        } else {
+            self.respond(ctx, origin, response);
+        }
+    }
+
+    /// `tryCompleteFetchRequest`. The offset that a voter asks for is its vote for all that lies below.
+    fn answer_fetch(&mut self, ctx: &mut Ctx<'_>, fetch: Fetch) -> RaftResponse {
+        let error = self.leaders_error(fetch.epoch);
+        if error != ErrorCode::None {
+            return self.response(error, RaftAnswer::Heard);
+        }
+        if let Some(snapshot) = self.disk.log().snapshot_for(fetch.offset, fetch.last_epoch) {
+            return self.response(ErrorCode::None, RaftAnswer::Behind(snapshot.id));
+        }
+        let diverging = self.disk.log().divergence(fetch.offset, fetch.last_epoch);
+        let mut batches = Vec::new();
+        if diverging.is_none() {
+            batches = self.disk.log().read(fetch.offset, MAX_FETCH_BYTES);
+            let is_controller = self.spec.controllers.contains_key(&fetch.replica.node);
+            if let Role::Leader(leading) = &mut self.role {
+                leading.on_fetch(fetch.replica, ctx.now);
+                let high_watermark =
+                    if is_controller { leading.on_sighting(fetch.replica, fetch.offset, ctx.now) } else { None };
+                self.raise_high_watermark(ctx, high_watermark);
+            }
+        }
+        let high_watermark = self.high_watermark;
+        self.response(ErrorCode::None, RaftAnswer::Fetch { high_watermark, diverging, batches })
+    }
+
+    /// What keeps this node from answering what only a leader answers, to somebody who knows `epoch` (`validateLeaderOnlyRequest`).
+    pub(super) fn leaders_error(&self, epoch: i32) -> ErrorCode {
+        let known = self.disk.election.epoch;
+        if epoch < known {
+            ErrorCode::FencedLeaderEpoch
+        } else if epoch > known {
+            ErrorCode::UnknownLeaderEpoch
+        } else if !matches!(self.role, Role::Leader(_)) {
+            ErrorCode::NotLeaderOrFollower
+        } else {
+            ErrorCode::None
+        }
+    }
+
+    /// Writes records as the leader. Fetches that wait get them before the leader's own disk has them.
+    pub(super) fn write(&mut self, ctx: &mut Ctx<'_>, records: Vec<Record>) {
+        let batch = Batch::new(self.disk.log().end(), self.disk.election.epoch, records);
+        if !self.append_batch(ctx, Arc::new(batch)) {
+            return;
+        }
+        let end = self.disk.log().end();
+        let voters = self.voters().clone();
+        if let Role::Leader(leading) = &mut self.role {
+            leading.set_voters(voters);
+        }
+        self.wake_fetches(ctx, |waiting| waiting.fetch.offset < end);
+        self.flush_log(ctx);
+    }
+
+    fn append_batch(&mut self, ctx: &mut Ctx<'_>, batch: Arc<Batch>) -> bool {
+        let (base_offset, epoch, records) = (batch.base_offset, batch.epoch, batch.records.len() as u32);
+        if self.disk.append(ctx, batch).is_err() {
+            ctx.exit(super::DISK_FAILED);
+            return false;
+        }
+        if self.is_controller() {
+            let digest = self.disk.log().digest();
+            ctx.observe(Observation::QuorumAppend { base_offset, epoch, records, digest });
+        }
+        true
+    }
+
+    pub(super) fn raise_high_watermark(&mut self, ctx: &mut Ctx<'_>, value: Option<u64>) {
+        let Some(value) = value.filter(|value| self.high_watermark.is_none_or(|known| *value > known)) else { return };
+        self.high_watermark = Some(value);
+        if self.is_controller() {
+            let leads = matches!(self.role, Role::Leader(_));
+            ctx.observe(Observation::QuorumHighWatermark { value, epoch: self.disk.election.epoch, leads });
+        }
+        self.complete_change(ctx);
+        self.complete_upgrade(ctx);
+        self.deliver();
+        if self.spec.rules.wake_on_high_watermark {
+            self.wake_fetches(ctx, |waiting| waiting.fetch.high_watermark < Some(value));
+        }
+    }
+
+    /// Answers those that may find something now. They are not held back by the disk.
+    fn wake_fetches(&mut self, ctx: &mut Ctx<'_>, finds: impl Fn(&Waiting) -> bool) {
+        let (woken, waiting) = std::mem::take(&mut self.waiting).into_iter().partition(finds);
+        self.waiting = waiting;
+        for Waiting { origin, fetch, .. } in woken {
+            let response = self.answer_fetch(ctx, fetch);
+            self.respond(ctx, origin, response);
+        }
+    }
+
+    /// Whoever has waited long enough hears what was known when it asked. Returns when the next one has.
+    pub(super) fn expire_fetches(&mut self, ctx: &mut Ctx<'_>) -> Instant {
+        while let Some(waiting) = self.waiting.pop_front_if(|waiting| waiting.until <= ctx.now) {
+            self.respond(ctx, waiting.origin, waiting.empty);
+        }
+        self.waiting.iter().map(|waiting| waiting.until).min().unwrap_or(Instant::MAX)
+    }
+
+    /// This node leads no longer: whoever waits is to ask another one.
+    pub(super) fn refuse_waiting(&mut self, ctx: &mut Ctx<'_>) {
+        for waiting in std::mem::take(&mut self.waiting) {
+            let response = self.response(ErrorCode::NotLeaderOrFollower, RaftAnswer::Heard);
+            self.respond(ctx, waiting.origin, response);
+        }
+    }
+
+    /// Only an answer without an error shows that the leader lives (`resetFetchTimeoutForSuccessfulFetch`).
+    pub(super) fn heard_leader(&mut self, ctx: &mut Ctx<'_>) {
+        if let Role::Follower { deadline, has_fetched, .. } = &mut self.role {
+            (*deadline, *has_fetched) = (ctx.now + self.spec.config.fetch_timeout(), true);
+        }
+    }
+
+    /// `handleFetchResponse`.
+    pub(super) fn on_fetched(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        high_watermark: Option<u64>,
+        diverging: Option<EpochEnd>,
+        batches: Vec<Arc<Batch>>,
+    ) {
+        if !matches!(self.role, Role::Follower { .. }) {
+            return;
+        }
+        self.heard_leader(ctx);
+        if let Some(end) = diverging {
+            let from = self.disk.log().end();
+            let known = self.high_watermark();
+            let end = self.disk.log().common_end(end);
+            if end < self.disk.log().start() {
+                // Snapshots are of what is committed, too.
+                return ctx.exit(TRUNCATED_TOO_FAR);
+            }
+            self.disk.truncate(ctx, end);
+            let to = self.disk.log().end();
+            if self.is_controller() {
+                ctx.observe(Observation::QuorumTruncate { from, to, high_watermark: known });
+            }
+            if to < known {
+                ctx.exit(TRUNCATED_TOO_FAR);
+            }
+            return;
+        }
+        for batch in batches {
+            // An answer to an earlier question may come after a truncation.
+            if batch.base_offset == self.disk.log().end() && !self.append_batch(ctx, batch) {
+                return;
+            }
+        }
+        self.flush_log(ctx);
+        let end = self.disk.log().end();
+        self.raise_high_watermark(ctx, high_watermark.map(|value| value.min(end)));
+    }
+}
+
+/// `MAX_FETCH_SIZE_BYTES`.
+const MAX_FETCH_BYTES: u32 = 8 * 1024 * 1024;
+/// `KafkaException` in `handleFetchResponse`.
+const TRUNCATED_TOO_FAR: &str = "told to cut the metadata log below its high watermark";

@@ -1,0 +1,306 @@
+//! The replicated log of one node (`KafkaMetadataLog`): batches with the epochs of their leaders, and what of them a power loss leaves.
+
+mod snapshots;
+
+use std::hash::{Hash, Hasher};
+use std::sync::Arc;
+
+use faultline_types::fingerprint::Fingerprint;
+
+use crate::kafka::kraft::records::Batch;
+use crate::kafka::kraft::snapshot::Snapshot;
+use crate::kafka::kraft::voters::Voters;
+use crate::kafka::protocol::EpochEnd;
+
+/// Batches of a chunk. Clones share all chunks until they write.
+const CHUNK: usize = 64;
+
+#[derive(Clone, Debug)]
+struct Entry {
+    batch: Arc<Batch>,
+    /// Digest of the log up to the batch's end.
+    digest: u64,
+}
+
+/// Where an epoch begins (`LeaderEpochFileCache`).
+#[derive(Clone, Copy, Debug, Hash)]
+struct EpochStart {
+    epoch: i32,
+    start: u64,
+}
+
+/// Batches without holes, from offset 0 or the end of a snapshot on.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Log {
+    chunks: Vec<Arc<Vec<Entry>>>,
+    len: usize,
+    /// Nobody reads what lies below, which the oldest snapshot stands for.
+    start: u64,
+    end: u64,
+    /// Digest of what lies below the first batch.
+    base: u64,
+    /// Of all batches.
+    bytes: u64,
+    /// The oldest first.
+    snapshots: Vec<Arc<Snapshot>>,
+    epochs: Vec<EpochStart>,
+    /// The voters that its records tell of, with their offsets (`VoterSetHistory`).
+    voters: Vec<(u64, Voters)>,
+    /// Everything below is on the disk itself.
+    synced: u64,
+    /// Rises when batches are cut, so that a flush that began before does not vouch for what was appended since.
+    generation: u64,
+}
+
+impl Log {
+    /// The offset of the first record that can be read.
+    pub(super) fn start(&self) -> u64 {
+        self.start
+    }
+
+    /// The offset after the last record.
+    pub(super) fn end(&self) -> u64 {
+        self.end
+    }
+
+    /// The epoch of the last batch, or of the leadership that began behind it (`lastFetchedEpoch`); 0 in an empty log.
+    pub(super) fn last_epoch(&self) -> i32 {
+        self.epochs.last().map_or(0, |last| last.epoch)
+    }
+
+    pub(super) fn has_unsynced(&self) -> bool {
+        self.synced < self.end
+    }
+
+    /// What a flush that begins now vouches for.
+    pub(super) fn mark(&self) -> (u64, u64) {
+        (self.end, self.generation)
+    }
+
+    /// The flush that began at `mark` has ended.
+    pub(super) fn mark_synced(&mut self, (end, generation): (u64, u64)) {
+        if generation == self.generation {
+            self.synced = self.synced.max(end.min(self.end));
+        }
+    }
+
+    /// The last voters that it tells of, committed or not.
+    pub(super) fn voters(&self) -> Option<&(u64, Voters)> {
+        self.voters.last()
+    }
+
+    /// Digest of everything below the log's end.
+    pub(super) fn digest(&self) -> u64 {
+        self.len.checked_sub(1).map_or(self.base, |last| self.entry(last).digest)
+    }
+
+    /// `initializeLeaderEpoch`: an epoch begins at the log's end.
+    pub(super) fn begin_epoch(&mut self, epoch: i32) {
+        self.assign(epoch, self.end);
+    }
+
+    /// Appends a batch that begins at the log's end.
+    ///
+    /// # Panics
+    /// If it begins elsewhere.
+    pub(super) fn append(&mut self, batch: Arc<Batch>) {
+        assert_eq!(batch.base_offset, self.end, "a log has no holes");
+        self.assign(batch.epoch, batch.base_offset);
+        self.end = batch.next_offset();
+        self.bytes += u64::from(batch.size());
+        self.voters.extend(batch.voters().map(|(offset, voters)| (offset, voters.clone())));
+        let mut digest = Fingerprint::from_value(self.digest());
+        digest.fold(batch.epoch as u64);
+        digest.fold(batch.content());
+        if self.len.is_multiple_of(CHUNK) {
+            self.chunks.push(Arc::new(Vec::with_capacity(CHUNK)));
+        }
+        if let Some(tail) = self.chunks.last_mut() {
+            Arc::make_mut(tail).push(Entry { batch, digest: digest.value() });
+            self.len += 1;
+        }
+    }
+
+    /// Batches from the one that holds `from` on, of at most `max_bytes` in all, but at least one.
+    pub(super) fn read(&self, from: u64, max_bytes: u32) -> Vec<Arc<Batch>> {
+        let mut left = max_bytes;
+        let mut batches = Vec::new();
+        for index in self.index_of(from)..self.len {
+            let batch = &self.entry(index).batch;
+            if batch.size() > left && !batches.is_empty() {
+                break;
+            }
+            left = left.saturating_sub(batch.size());
+            batches.push(Arc::clone(batch));
+        }
+        batches
+    }
+
+    /// The batch that holds `offset`, if it ends at or before `end`.
+    pub(super) fn batch_at(&self, offset: u64, end: u64) -> Option<&Arc<Batch>> {
+        let index = self.index_of(offset);
+        (index < self.len).then(|| &self.entry(index).batch).filter(|batch| batch.next_offset() <= end)
+    }
+
+    /// Where a reader's log parts from this one, if it ends at `offset` and its last epoch is `epoch` (`validateOffsetAndEpoch`): the
+    /// largest epoch of this log that is not above `epoch`, and its end.
+    pub(super) fn divergence(&self, offset: u64, epoch: i32) -> Option<EpochEnd> {
+        if offset == 0 && epoch == 0 {
+            return None;
+        }
+        let end = self.end_of_epoch(epoch);
+        (end.epoch != epoch || end.end_offset < offset).then_some(end)
+    }
+
+    /// `endOffsetForEpoch`.
+    fn end_of_epoch(&self, epoch: i32) -> EpochEnd {
+        let above = self.epochs.partition_point(|start| start.epoch <= epoch);
+        let end_offset = self.epochs.get(above).map_or(self.end, |next| next.start);
+        match above.checked_sub(1) {
+            Some(floor) => EpochEnd { epoch: self.epochs[floor].epoch, end_offset },
+            // Older than all that is known: it ends where that begins, and the reader cuts it off there.
+            None => match self.epochs.first() {
+                Some(first) => EpochEnd { epoch, end_offset: first.start },
+                None => EpochEnd { epoch: 0, end_offset },
+            },
+        }
+    }
+
+    /// Up to where this log is that of the leader, as far as its answer tells (`truncateToEndOffset`).
+    pub(super) fn common_end(&self, leader: EpochEnd) -> u64 {
+        let own = self.end_of_epoch(leader.epoch);
+        if own.epoch == leader.epoch { leader.end_offset.min(own.end_offset) } else { own.end_offset }
+    }
+
+    /// Cuts the log so that it ends at `to`, or at the beginning of the batch that holds it. Returns the bytes cut.
+    pub(super) fn truncate(&mut self, to: u64) -> u64 {
+        let keep = self.index_of(to);
+        let bytes: u64 = (keep..self.len).map(|index| u64::from(self.entry(index).batch.size())).sum();
+        self.bytes -= bytes;
+        if keep < self.len {
+            self.end = self.entry(keep).batch.base_offset;
+            self.generation += 1;
+        }
+        self.synced = self.synced.min(self.end);
+        while self.epochs.last().is_some_and(|last| last.start >= self.end) {
+            self.epochs.pop();
+        }
+        while self.voters.last().is_some_and(|(offset, _)| *offset >= self.end) {
+            self.voters.pop();
+        }
+        self.chunks.truncate(keep.div_ceil(CHUNK));
+        if !keep.is_multiple_of(CHUNK)
+            && let Some(tail) = self.chunks.last_mut()
+        {
+            Arc::make_mut(tail).truncate(keep % CHUNK);
+        }
+        self.len = keep;
+        bytes
+    }
+
+    /// Power loss: of the batches that were not flushed as many survive as `survivors` says of their number. Returns the bytes lost.
+    pub(super) fn lose_page_cache(&mut self, survivors: impl FnOnce(u64) -> u64) -> u64 {
+        let first = self.index_of(self.synced);
+        let unsynced = self.len - first;
+        let keep = if unsynced > 0 { first + survivors(unsynced as u64) as usize } else { self.len };
+        let cut_at = if keep < self.len { self.entry(keep).batch.base_offset } else { self.end };
+        let lost = self.truncate(cut_at);
+        self.synced = self.end;
+        self.recover();
+        lost
+    }
+
+    /// The process has ended, and what it had written is there: an epoch without a record is forgotten.
+    pub(super) fn reload(&mut self) {
+        self.truncate(self.end);
+    }
+
+    fn assign(&mut self, epoch: i32, start: u64) {
+        if self.epochs.last().is_some_and(|last| last.epoch == epoch) {
+            return;
+        }
+        while self.epochs.last().is_some_and(|last| last.epoch >= epoch || last.start >= start) {
+            self.epochs.pop();
+        }
+        self.epochs.push(EpochStart { epoch, start });
+    }
+
+    fn entry(&self, index: usize) -> &Entry {
+        &self.chunks[index / CHUNK][index % CHUNK]
+    }
+
+    /// The index of the batch that holds `offset`, or the number of batches if it is not below the end.
+    fn index_of(&self, offset: u64) -> usize {
+        if offset >= self.end || self.len == 0 {
+            return self.len;
+        }
+        let chunk = self.chunks.partition_point(|chunk| chunk[0].batch.base_offset <= offset).saturating_sub(1);
+        chunk * CHUNK + self.chunks[chunk].partition_point(|entry| entry.batch.next_offset() <= offset)
+    }
+}
+
+impl Hash for Log {
+    /// The digest stands for the batches.
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        (self.len, self.end, self.synced, self.generation).hash(state);
+        self.digest().hash(state);
+        self.epochs.hash(state);
+        self.start.hash(state);
+        self.snapshots.hash(state);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::kafka::kraft::records::Record;
+
+    /// A log with one record a batch, given by their epochs.
+    fn log(epochs: impl IntoIterator<Item = i32>) -> Log {
+        let mut log = Log::default();
+        for epoch in epochs {
+            log.append(Arc::new(Batch::new(log.end(), epoch, vec![Record::NoOp])));
+        }
+        log
+    }
+
+    #[test]
+    fn a_cut_log_equals_one_that_was_never_longer() {
+        for keep in [0, 1, 63, 64, 65, 128, 199] {
+            let mut cut = log((0..200).map(|n| 1 + n / 100));
+            cut.truncate(keep as u64);
+            cut.generation = 0;
+            assert_eq!(Fingerprint::of(&cut), Fingerprint::of(&log((0..keep).map(|n| 1 + n / 100))), "{keep} batches");
+        }
+    }
+
+    #[test]
+    fn a_follower_that_is_told_where_it_parts_ends_up_with_the_leaders_log() {
+        let leader = log([2, 2, 3, 5, 5]);
+        let parting = [vec![2; 4], vec![2, 2, 4, 4, 4], vec![2, 2, 3, 3, 3], vec![4], vec![2, 2, 3, 5, 5, 5], vec![1]];
+        for follower in parting {
+            let mut own = log(follower.clone());
+            let mut rounds = 0;
+            while let Some(end) = leader.divergence(own.end(), own.last_epoch()) {
+                own.truncate(own.common_end(end));
+                rounds += 1;
+                assert!(rounds < 5, "{follower:?} does not settle");
+            }
+            assert!(rounds > 0, "{follower:?} parts from the leader");
+            let mut whole = leader.clone();
+            whole.truncate(own.end());
+            assert_eq!(own.digest(), whole.digest(), "{follower:?}");
+        }
+        assert!(leader.divergence(0, 0).is_none() && leader.divergence(3, 3).is_none());
+    }
+
+    #[test]
+    fn power_loss_keeps_a_prefix_from_the_flushed_part_on() {
+        for survivors in 0..=3 {
+            let mut log = log([1, 1, 1, 1, 1]);
+            log.mark_synced((2, 0));
+            log.lose_page_cache(|_| survivors);
+            assert_eq!((log.end(), log.has_unsynced()), (2 + survivors, false));
+        }
+    }
+}

@@ -1,0 +1,508 @@
+//! A node of the metadata quorum (`KafkaRaftClient`): a voter, or an observer that only reads the log.
+//!
+//! It is a part of a process: a thread of its own there, which waits for the disk whenever it writes. Its owner hands it what concerns it,
+//! and takes [`RaftEvent`]s from it.
+//!
+//! | file | what | in Kafka |
+//! |---|---|---|
+//! | `poll` | what each role does when its time has come | `pollCurrentState` |
+//! | `role`, `leader` | the roles, and what they know | `EpochState` and its kinds |
+//! | `election` | votes, new epochs, transitions | `QuorumState`, handlers of Vote, BeginQuorumEpoch, EndQuorumEpoch |
+//! | `change`, `upgrade` | other voters, and whether there can be any | `AddVoterHandler`, `RemoveVoterHandler` |
+//! | `fetch` | how the log gets to the others | handlers of Fetch, `ThresholdPurgatory` |
+//! | `network` | requests and connections | `RequestManager`, `KafkaNetworkChannel` |
+//! | `snapshots` | what the log comes to, and who needs that | handlers of FetchSnapshot |
+//! | `log`, `disk` | what is kept | `KafkaMetadataLog`, `FileQuorumStateStore` |
+
+mod change;
+mod disk;
+mod election;
+mod fetch;
+mod leader;
+mod log;
+mod network;
+mod poll;
+mod role;
+mod snapshots;
+mod upgrade;
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use faultline_types::defect::{Defect, Defects};
+use faultline_types::id::{Address, BrokerId, ConnId, DiskToken, TimerId};
+use faultline_types::observation::{Observation, QuorumRole};
+use faultline_types::process::{DiskError, Loss};
+use faultline_types::random::Random;
+use faultline_types::time::{Instant, Span};
+
+use self::change::Asker;
+use self::disk::Disk;
+use self::fetch::Waiting;
+use self::network::{Network, Outcome};
+use self::role::Role;
+use super::KraftTimer;
+use super::config::QuorumConfig;
+use super::messages::{RaftAnswer, RaftRequest, RaftResponse};
+use super::records::{Batch, Record};
+use super::rules::Rules;
+use super::snapshot::Snapshot;
+use super::voters::{Directory, Replica, VoterChange, VoterChangeEnd, Voters};
+use crate::kafka::channel::{ChannelTimerKind, ConnInput};
+use crate::kafka::protocol::{ErrorCode, Frame, Origin, Response};
+use crate::kafka::{Addresses, Timer as KafkaTimer};
+use crate::world::{Ctx, Message, Timer};
+
+/// What a node is made of.
+#[derive(Clone, Debug, Hash)]
+pub struct RaftSpec {
+    /// `node.id`. A broker that is a controller too has a number here that no voter has: the controller beside it votes.
+    pub me: BrokerId,
+    /// Where the controllers listen, those without a vote included.
+    pub controllers: Addresses,
+    /// Who is asked for the leader (`controller.quorum.bootstrap.servers`, or else `controller.quorum.voters`).
+    pub bootstrap: Arc<[BrokerId]>,
+    /// Who votes at first, where that can change (`kafka-storage.sh format --initial-controllers`, kraft.version 1). Without it all
+    /// controllers vote, whatever disk they have (`controller.quorum.voters`).
+    pub initial: Option<Voters>,
+    /// Its time-outs.
+    pub config: Arc<QuorumConfig>,
+    /// What its release does.
+    pub rules: Rules,
+    /// Which known defects it has.
+    pub defects: Defects,
+    /// `socket.connection.setup.timeout.ms` and its maximum.
+    pub setup_timeouts: (Span, Span),
+}
+
+/// What the state machine behind a node hears (`RaftClient.Listener`), in order.
+#[derive(Clone, Debug, Hash)]
+pub enum RaftEvent {
+    /// These records are committed.
+    Commit(Arc<Batch>),
+    /// All records below the end of this snapshot are committed, and have come to this.
+    Snapshot(Arc<Snapshot>),
+    /// Another epoch, or its leader has become known. A node hears of its own leadership when it has heard of all records before it.
+    Leader(Leadership),
+}
+
+/// `LeaderAndEpoch`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Leadership {
+    /// The epoch.
+    pub epoch: i32,
+    /// Who leads in it.
+    pub leader: Option<BrokerId>,
+}
+
+/// What waits for the thread.
+#[derive(Clone, Debug, Hash)]
+enum Inbound {
+    Request(Origin, RaftRequest),
+    Outcome(Outcome),
+    Operator(VoterChange),
+    Upgrade,
+}
+
+/// See the module.
+#[derive(Clone, Debug, Hash)]
+pub struct Raft {
+    spec: Arc<RaftSpec>,
+    disk: Disk,
+    role: Role,
+    /// Nobody knows one after a start or an election.
+    high_watermark: Option<u64>,
+    network: Network,
+    /// Fetches that wait for records.
+    waiting: VecDeque<Waiting>,
+    inbox: VecDeque<Inbound>,
+    /// Answers that wait for the disk.
+    held: Vec<(Origin, RaftResponse)>,
+    events: VecDeque<RaftEvent>,
+    /// The next record that the state machine has not heard of.
+    delivered: u64,
+    /// When to look next for snapshots that are not to be kept.
+    cleans_at: Instant,
+    /// What the state machine has heard of the leadership.
+    told: Leadership,
+    alarm: Option<(TimerId, Instant)>,
+    change_end: Option<VoterChangeEnd>,
+    /// Set once the process is to end: until when it tries to hand over.
+    stopping: Option<Instant>,
+}
+
+impl Raft {
+    /// A node that has never run.
+    pub fn new(spec: RaftSpec) -> Self {
+        let disk = match &spec.initial {
+            Some(initial) => {
+                let is_initial = initial.of(spec.me).is_some();
+                Disk::new(Directory::FIRST, if is_initial { initial.clone() } else { Voters::default() })
+            }
+            None => Disk::new(Directory::ANY, Voters::new(spec.controllers.keys().copied(), Directory::ANY)),
+        };
+        Self::with_disk(Arc::new(spec), disk)
+    }
+
+    fn with_disk(spec: Arc<RaftSpec>, disk: Disk) -> Self {
+        let network = Network::new(Arc::clone(&spec.controllers), &spec.config, spec.setup_timeouts);
+        Self {
+            spec,
+            disk,
+            role: Role::Unattached { deadline: Instant::MAX },
+            high_watermark: None,
+            network,
+            waiting: VecDeque::new(),
+            inbox: VecDeque::new(),
+            held: Vec::new(),
+            events: VecDeque::new(),
+            delivered: 0,
+            cleans_at: Instant::ZERO,
+            told: Leadership::default(),
+            alarm: None,
+            change_end: None,
+            stopping: None,
+        }
+    }
+
+    /// The process starts, for the first time or again.
+    pub fn start(&mut self, ctx: &mut Ctx<'_>) {
+        if std::mem::take(&mut self.disk.is_replacement) && self.is_controller() {
+            ctx.observe(Observation::QuorumDiskReplaced { votes: self.is_voter() });
+        }
+        self.take_first_role(ctx);
+        // What a killed process had written may not be on the disk itself, and others count it.
+        self.disk.flush_log(ctx);
+        self.run(ctx);
+    }
+
+    /// A request came from another node.
+    pub fn on_request(&mut self, ctx: &mut Ctx<'_>, origin: Origin, request: RaftRequest) {
+        if request == RaftRequest::ApiVersions {
+            // Answered by whoever accepts connections.
+            return send(ctx, origin, self.response(ErrorCode::None, RaftAnswer::Heard));
+        }
+        self.inbox.push_back(Inbound::Request(origin, request));
+        self.run(ctx);
+    }
+
+    /// Whether it has dialled this connection.
+    pub fn owns(&self, conn: ConnId) -> bool {
+        self.network.owner(conn).is_some()
+    }
+
+    /// Something happened on a connection of its own.
+    pub fn on_conn(&mut self, ctx: &mut Ctx<'_>, input: ConnInput) {
+        let Some(node) = self.network.owner(input.conn()) else { return };
+        let outcomes = self.network.on_conn(ctx, node, input);
+        self.take(ctx, outcomes);
+    }
+
+    /// A timer of its connection to `node` fired.
+    pub fn on_channel_timer(&mut self, ctx: &mut Ctx<'_>, node: BrokerId, kind: ChannelTimerKind) {
+        let outcomes = self.network.on_timer(ctx, node, kind);
+        self.take(ctx, outcomes);
+    }
+
+    /// It set this timer to look again.
+    pub fn on_timer(&mut self, ctx: &mut Ctx<'_>) {
+        self.alarm = None;
+        self.run(ctx);
+    }
+
+    /// A request to the disk has ended. Returns whether it was one of its own.
+    pub fn on_disk(&mut self, ctx: &mut Ctx<'_>, token: DiskToken, result: Result<(), DiskError>) -> bool {
+        let voted = self.disk.vote();
+        let (start, end) = (self.disk.log().start(), self.disk.log().end());
+        let Some(result) = self.disk.complete(ctx, token, result) else { return false };
+        if result.is_err() {
+            ctx.exit(DISK_FAILED);
+        } else {
+            // Nobody hears of a vote before it is stored, and a node that dies sooner has not voted.
+            if let Some((epoch, candidate)) = self.disk.vote().filter(|vote| Some(*vote) != voted) {
+                ctx.observe(Observation::QuorumVote { epoch, candidate });
+            }
+            if self.disk.log().start() > start {
+                self.on_snapshot_stored(ctx, end);
+            }
+            self.run(ctx);
+        }
+        true
+    }
+
+    /// What the state machine has not heard, the oldest first. While the thread waits for its disk there is nothing.
+    pub fn next_event(&mut self) -> Option<RaftEvent> {
+        if self.disk.is_busy() { None } else { self.events.pop_front() }
+    }
+
+    /// Appends records in one batch, as the leader of `epoch` (`prepareAppend`). Returns the offset of the last one, or nothing if the node
+    /// does not lead in that epoch.
+    pub fn append(&mut self, ctx: &mut Ctx<'_>, epoch: i32, records: Vec<Record>) -> Option<u64> {
+        let linger = super::config::ms(self.spec.config.append_linger_ms);
+        let leading = match &mut self.role {
+            Role::Leader(leading) if self.disk.election.epoch == epoch => leading,
+            _ => return None,
+        };
+        let last = leading.add(records, ctx.now + linger);
+        self.run(ctx);
+        Some(last)
+    }
+
+    /// The offset that the next appended record will have; of nodes that do not lead the end of the log.
+    pub fn next_offset(&self) -> u64 {
+        match &self.role {
+            Role::Leader(leading) => leading.next_offset(),
+            _ => self.disk.log().end(),
+        }
+    }
+
+    /// The controller of this node gives up its leadership.
+    pub fn resign(&mut self, ctx: &mut Ctx<'_>, epoch: i32) {
+        if let Role::Leader(leading) = &mut self.role
+            && self.disk.election.epoch == epoch
+        {
+            leading.resigns = true;
+            self.run(ctx);
+        }
+    }
+
+    /// Who leads, as far as this node knows.
+    pub fn leadership(&self) -> Leadership {
+        let election = self.disk.election;
+        Leadership { epoch: election.epoch, leader: election.leader }
+    }
+
+    /// Whether it leads, as far as it knows.
+    pub fn leads(&self) -> bool {
+        matches!(self.role, Role::Leader(_))
+    }
+
+    /// Where that one listens.
+    pub fn leader_address(&self) -> Option<(BrokerId, Address)> {
+        let leader = self.disk.election.leader?;
+        self.spec.controllers.get(&leader).map(|address| (leader, *address))
+    }
+
+    /// The process is to end: a leader hands over first.
+    pub fn stop(&mut self, ctx: &mut Ctx<'_>) {
+        self.stopping.get_or_insert(ctx.now + SHUTDOWN_TIMEOUT);
+        self.run(ctx);
+    }
+
+    /// Whether the process may end (`maybeCompleteShutdown`): somebody else leads, or it has taken too long.
+    pub fn has_stopped(&self, now: Instant) -> bool {
+        let others_lead = self.disk.election.leader.is_some_and(|leader| leader != self.spec.me);
+        self.stopping.is_some_and(|until| now >= until || !self.is_voter() || self.voters().len() == 1 || others_lead)
+    }
+
+    /// The process has ended. Returns whether anything that it had written is lost.
+    pub fn crash(&mut self, loss: Loss, random: &mut Random) -> bool {
+        let lost = self.disk.crash(loss, random);
+        *self = Self::with_disk(Arc::clone(&self.spec), std::mem::take(&mut self.disk));
+        lost
+    }
+
+    fn take(&mut self, ctx: &mut Ctx<'_>, outcomes: Vec<Outcome>) {
+        self.inbox.extend(outcomes.into_iter().map(Inbound::Outcome));
+        self.run(ctx);
+    }
+
+    /// The thread's loop (`poll`): it looks at its role, then at one message, until it has to wait.
+    fn run(&mut self, ctx: &mut Ctx<'_>) {
+        loop {
+            if self.disk.is_busy() {
+                return;
+            }
+            for (origin, response) in std::mem::take(&mut self.held) {
+                send(ctx, origin, response);
+            }
+            let wake = self.poll(ctx);
+            if self.disk.is_busy() {
+                return;
+            }
+            match self.inbox.pop_front() {
+                Some(Inbound::Request(origin, request)) => self.serve(ctx, origin, request),
+                Some(Inbound::Operator(change)) => self.begin_change(ctx, change, Asker::Operator),
+                Some(Inbound::Upgrade) => self.begin_upgrade(ctx),
+                Some(Inbound::Outcome(outcome)) => {
+                    let is_awaited = self.network.accept(ctx.now, &outcome);
+                    if is_awaited && self.awaits_newcomer(outcome.from) {
+                        self.on_newcomer(ctx, outcome.response.is_some());
+                    } else if is_awaited && let Some(response) = outcome.response {
+                        let (before, refused) = (self.leadership(), response.error != ErrorCode::None);
+                        self.on_response(ctx, outcome.from, response);
+                        // A real node asks again as fast as the network allows.
+                        if refused && self.leadership() == before {
+                            self.network.back_off(ctx.now, outcome.from);
+                        }
+                    }
+                }
+                // Without a time its role has changed.
+                None => {
+                    if let Some(wake) = wake {
+                        return self.sleep_until(ctx, wake);
+                    }
+                }
+            }
+        }
+    }
+
+    fn sleep_until(&mut self, ctx: &mut Ctx<'_>, wake: Instant) {
+        if self.alarm.is_some_and(|(_, at)| at == wake) {
+            return;
+        }
+        if let Some((timer, _)) = self.alarm.take() {
+            ctx.cancel(timer);
+        }
+        if wake < Instant::MAX {
+            // `poll` counts in whole milliseconds.
+            let after = (wake - ctx.now).max(Span::from_ms(1));
+            let timer = ctx.set_timer(after, Timer::Kafka(KafkaTimer::Kraft(KraftTimer::Raft)));
+            self.alarm = Some((timer, wake));
+        }
+    }
+
+    fn serve(&mut self, ctx: &mut Ctx<'_>, origin: Origin, request: RaftRequest) {
+        match request {
+            RaftRequest::Vote { .. } | RaftRequest::BeginQuorumEpoch { .. } | RaftRequest::EndQuorumEpoch { .. } => {
+                let response = self.on_election_request(ctx, &request);
+                self.respond(ctx, origin, response);
+            }
+            RaftRequest::Fetch { .. } => self.on_fetch(ctx, origin, request),
+            RaftRequest::FetchSnapshot { replica, epoch, snapshot } => {
+                let response = self.answer_snapshot(ctx.now, replica, epoch, snapshot);
+                self.respond(ctx, origin, response);
+            }
+            RaftRequest::ChangeVoters(change) => self.begin_change(ctx, change, Asker::Joiner(origin)),
+            RaftRequest::ApiVersions => {}
+        }
+    }
+
+    fn on_response(&mut self, ctx: &mut Ctx<'_>, from: BrokerId, response: RaftResponse) {
+        if response.answer == RaftAnswer::VotersAsked || !self.on_common_response(ctx, &response) {
+            return;
+        }
+        match response.answer {
+            RaftAnswer::Vote { granted } => self.on_vote(ctx, from, granted),
+            RaftAnswer::Fetch { high_watermark, diverging, batches } => {
+                self.on_fetched(ctx, high_watermark, diverging, batches);
+            }
+            RaftAnswer::Behind(snapshot) => self.on_behind(ctx, snapshot),
+            RaftAnswer::Snapshot(snapshot) => self.on_snapshot(ctx, snapshot),
+            RaftAnswer::VotersAsked => {}
+            RaftAnswer::Heard => match &mut self.role {
+                Role::Leader(leading) => {
+                    leading.untold.remove(&from);
+                }
+                Role::Resigned { untold, .. } => {
+                    untold.remove(&from);
+                }
+                _ => {}
+            },
+        }
+    }
+
+    /// Voters vouch for what they have flushed, and any controller may become one at any time.
+    fn flush_log(&mut self, ctx: &mut Ctx<'_>) {
+        if self.is_controller() && !self.spec.defects.has(Defect::VouchedBeforeFlush) {
+            self.disk.flush_log(ctx);
+        }
+    }
+
+    fn respond(&mut self, ctx: &mut Ctx<'_>, origin: Origin, response: RaftResponse) {
+        if self.disk.is_busy() {
+            self.held.push((origin, response));
+        } else {
+            send(ctx, origin, response);
+        }
+    }
+
+    fn response(&self, error: ErrorCode, answer: RaftAnswer) -> RaftResponse {
+        let Leadership { epoch, leader } = self.leadership();
+        RaftResponse { error, epoch, leader, answer }
+    }
+
+    /// Sends a request when the node can take one. Returns when to look again.
+    fn request(&mut self, ctx: &mut Ctx<'_>, to: BrokerId, request: RaftRequest) -> Instant {
+        let ready = self.network.ready_at(to);
+        if ready > ctx.now {
+            return ready;
+        }
+        let failed = self.network.send(ctx, to, request);
+        self.inbox.extend(failed.into_iter().map(Inbound::Outcome));
+        self.network.ready_at(to)
+    }
+
+    /// The high watermark has risen: the state machine hears of what lies below.
+    fn deliver(&mut self) {
+        self.deliver_snapshot();
+        let end = self.high_watermark.unwrap_or(0);
+        while let Some(batch) = self.disk.log().batch_at(self.delivered, end) {
+            self.delivered = batch.next_offset();
+            self.events.push_back(RaftEvent::Commit(Arc::clone(batch)));
+        }
+    }
+
+    /// `maybeFireLeaderChange`.
+    fn tell_leadership(&mut self) {
+        let leadership = self.leadership();
+        let caught_up = match &self.role {
+            Role::Leader(leading) => self.delivered > leading.start,
+            // Of a leadership of its earlier life it must not make use.
+            Role::Resigned { .. } => false,
+            _ => true,
+        };
+        if leadership != self.told && caught_up {
+            self.told = leadership;
+            self.events.push_back(RaftEvent::Leader(leadership));
+        }
+    }
+
+    fn observe_role(&self, ctx: &mut Ctx<'_>) {
+        let role = match &self.role {
+            Role::Unattached { .. } => QuorumRole::Unattached,
+            Role::Follower { .. } => QuorumRole::Follower,
+            Role::Prospective(_) => QuorumRole::Prospective,
+            Role::Candidate(_) => QuorumRole::Candidate,
+            Role::Leader(_) => QuorumRole::Leader,
+            Role::Resigned { .. } => QuorumRole::Resigned,
+        };
+        let Leadership { epoch, leader } = self.leadership();
+        ctx.observe(Observation::QuorumRole { role, epoch, leader, end: self.disk.log().end() });
+    }
+
+    /// Who is not a voter is an observer.
+    fn is_voter(&self) -> bool {
+        self.voters().has(self.replica())
+    }
+
+    /// Whether it is no broker that only reads the log.
+    fn is_controller(&self) -> bool {
+        self.spec.controllers.contains_key(&self.spec.me)
+    }
+
+    /// Itself, with the disk that it has.
+    pub fn replica(&self) -> Replica {
+        Replica { node: self.spec.me, directory: self.disk.directory }
+    }
+
+    /// Who votes, as far as this node knows: what it has read counts, committed or not.
+    pub fn voters(&self) -> &Voters {
+        self.disk.voters()
+    }
+
+    /// All voters but itself.
+    fn others(&self) -> Vec<Replica> {
+        self.voters().iter().filter(|voter| voter.node != self.spec.me).collect()
+    }
+}
+
+fn send(ctx: &mut Ctx<'_>, origin: Origin, response: RaftResponse) {
+    let response = Response::Raft(Box::new(response));
+    ctx.send(origin.conn, Message::Kafka(Frame::response(origin.correlation, response)));
+}
+
+/// `IOException` in the metadata log's directory: the process does not go on without it.
+const DISK_FAILED: &str = "the directory of the metadata log failed";
+/// `KafkaRaftClientDriver.shutdown`.
+const SHUTDOWN_TIMEOUT: Span = Span::from_secs(5);

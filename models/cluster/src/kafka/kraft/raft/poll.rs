@@ -1,0 +1,250 @@
+//! What each role does when its time has come (`KafkaRaftClient.pollCurrentState`). Each returns when to look again; nothing if it has
+//! changed the role, or has written.
+
+use faultline_types::defect::Defect;
+use faultline_types::id::BrokerId;
+use faultline_types::time::{Instant, Span};
+
+use super::Raft;
+use super::role::Role;
+use crate::kafka::kraft::config::ms;
+use crate::kafka::kraft::messages::RaftRequest;
+use crate::kafka::kraft::voters::Replica;
+use crate::world::Ctx;
+
+impl Raft {
+    pub(super) fn poll(&mut self, ctx: &mut Ctx<'_>) -> Option<Instant> {
+        let expiry = self.expire_fetches(ctx);
+        let next = match &self.role {
+            Role::Leader(_) => self.poll_leader(ctx),
+            Role::Candidate(_) | Role::Prospective(_) => self.poll_nominee(ctx),
+            Role::Follower { leader, deadline, .. } => {
+                let (leader, deadline) = (*leader, *deadline);
+                self.poll_follower(ctx, leader, deadline)
+            }
+            Role::Unattached { deadline } => {
+                let deadline = *deadline;
+                self.poll_unattached(ctx, deadline)
+            }
+            Role::Resigned { deadline, .. } => {
+                let deadline = *deadline;
+                self.poll_resigned(ctx, deadline)
+            }
+        }?;
+        let stop = self.stopping.filter(|until| *until > ctx.now).unwrap_or(Instant::MAX);
+        Some(next.min(expiry).min(stop).min(self.clean_log(ctx)))
+    }
+
+    fn poll_leader(&mut self, ctx: &mut Ctx<'_>) -> Option<Instant> {
+        let (me, end) = (self.replica(), self.disk.log().end());
+        if let Role::Leader(leading) = &mut self.role {
+            // Flushed by now. That alone commits only where there is no other voter.
+            let high_watermark = leading.on_end(me, end);
+            self.raise_high_watermark(ctx, high_watermark);
+        }
+        self.tell_leadership();
+        let stopping = self.stopping.is_some();
+        let Role::Leader(leading) = &mut self.role else { return None };
+        if stopping || leading.resigns || leading.quorum_deadline() <= ctx.now {
+            self.step_down(ctx);
+            return None;
+        }
+        let change_expires = self.expire_change(ctx);
+        let Role::Leader(leading) = &mut self.role else { return None };
+        let due = leading.take_due(ctx.now);
+        if !due.is_empty() {
+            self.write(ctx, due);
+            return None;
+        }
+        let mut next = leading.write_at.unwrap_or(Instant::MAX).min(leading.quorum_deadline()).min(change_expires);
+        let begin = RaftRequest::BeginQuorumEpoch { leader: self.spec.me, epoch: self.disk.election.epoch };
+        if !self.spec.rules.repeated_begin {
+            for voter in leading.untold.clone() {
+                next = next.min(self.request(ctx, voter, begin.clone()));
+            }
+            return Some(next);
+        }
+        if leading.tell_again <= ctx.now {
+            leading.tell_again = ctx.now + ms(self.spec.config.fetch_timeout_ms) / 2;
+            for voter in self.others() {
+                self.request(ctx, voter.node, begin.clone());
+            }
+        }
+        match &self.role {
+            Role::Leader(leading) => Some(next.min(leading.tell_again)),
+            _ => None,
+        }
+    }
+
+    /// A candidate, or one that asks first whether it should be.
+    fn poll_nominee(&mut self, ctx: &mut Ctx<'_>) -> Option<Instant> {
+        let pre_vote = matches!(self.role, Role::Prospective(_));
+        let (Role::Candidate(nomination) | Role::Prospective(nomination)) = &self.role else { return None };
+        let (deadline, attempt, pause) = (nomination.deadline, nomination.attempt, nomination.pause);
+        // Who is to end goes on with its election: if it is elected, it can hand over.
+        let stays = self.stopping.is_some();
+        if let Some(pause) = pause.filter(|_| !stays) {
+            if pause > ctx.now {
+                return Some(pause);
+            }
+            self.stand_again(ctx);
+            return None;
+        }
+        let lost = nomination.is_lost(self.voters().len());
+        if pre_vote && lost || deadline <= ctx.now && !stays {
+            if pre_vote {
+                self.give_up_asking(ctx, lost);
+            } else if self.spec.rules.full_wait {
+                self.ask_first(ctx);
+            } else {
+                let pause = self.election_pause(ctx, attempt);
+                self.pause_until(ctx.now + pause);
+            }
+            return None;
+        }
+        let mut next = if stays { Instant::MAX } else { deadline };
+        if !lost {
+            let missing: Vec<_> =
+                self.others().into_iter().filter(|voter| !nomination.has_answered(voter.node)).collect();
+            for Replica { node, directory } in missing {
+                let vote = RaftRequest::Vote {
+                    candidate: self.spec.me,
+                    epoch: self.disk.election.epoch,
+                    last_epoch: self.disk.log().last_epoch(),
+                    end: self.disk.log().end(),
+                    pre_vote,
+                    voter: directory,
+                };
+                next = next.min(self.request(ctx, node, vote));
+            }
+        }
+        Some(next)
+    }
+
+    fn poll_follower(&mut self, ctx: &mut Ctx<'_>, leader: BrokerId, deadline: Instant) -> Option<Instant> {
+        let voter = self.is_voter();
+        if voter && self.stopping.is_some() {
+            return Some(Instant::MAX);
+        }
+        let has_expired = deadline <= ctx.now;
+        if has_expired && voter {
+            self.stand(ctx);
+            return None;
+        }
+        if has_expired && self.spec.defects.has(Defect::LeaderFoundInVain) {
+            // Only an answer of the leader ends this, and whoever is asked may be none.
+            return Some(self.fetch_from_any(ctx));
+        }
+        if !voter && let Some(until) = self.ask_to_join(ctx, leader) {
+            return Some(until);
+        }
+        let next = if voter && !self.spec.rules.fetch_from_any {
+            self.fetch_from(ctx, leader)
+        } else {
+            self.fetch_from_best(ctx, leader)
+        };
+        Some(if has_expired { next } else { next.min(deadline) })
+    }
+
+    /// Whether it is time for a controller without a vote to ask for one: then until when its leader is busy with that.
+    fn ask_to_join(&mut self, ctx: &mut Ctx<'_>, leader: BrokerId) -> Option<Instant> {
+        let change = self.way_to_join()?;
+        let is_free = self.network.ready_at(leader) <= ctx.now;
+        let Role::Follower { joins_at, .. } = &mut self.role else { return None };
+        if *joins_at > ctx.now {
+            return None;
+        }
+        if is_free {
+            *joins_at = ctx.now + self.spec.config.fetch_timeout();
+        }
+        Some(self.request(ctx, leader, RaftRequest::ChangeVoters(change)))
+    }
+
+    fn poll_unattached(&mut self, ctx: &mut Ctx<'_>, deadline: Instant) -> Option<Instant> {
+        let voter = self.is_voter();
+        if voter && self.stopping.is_some() {
+            return Some(Instant::MAX);
+        }
+        if deadline <= ctx.now {
+            self.stand(ctx);
+            return None;
+        }
+        let asks = !voter || self.spec.rules.fetch_from_any;
+        let next = if asks { self.fetch_from_any(ctx) } else { Instant::MAX };
+        Some(next.min(deadline))
+    }
+
+    fn poll_resigned(&mut self, ctx: &mut Ctx<'_>, deadline: Instant) -> Option<Instant> {
+        let Role::Resigned { untold, successors, .. } = &self.role else { return None };
+        let end = RaftRequest::EndQuorumEpoch {
+            leader: self.spec.me,
+            epoch: self.disk.election.epoch,
+            successors: successors.clone(),
+        };
+        let mut next = Instant::MAX;
+        for voter in untold.clone() {
+            next = next.min(self.request(ctx, voter, end.clone()));
+        }
+        if self.stopping.is_some() {
+            return Some(next);
+        }
+        if deadline <= ctx.now {
+            self.leave_resignation(ctx);
+            return None;
+        }
+        Some(next.min(deadline))
+    }
+
+    /// Asks a node for what follows, or its leader for the snapshot that this has told of (`maybeSendFetchOrFetchSnapshot`).
+    fn fetch_from(&mut self, ctx: &mut Ctx<'_>, node: BrokerId) -> Instant {
+        let (replica, epoch) = (self.replica(), self.disk.election.epoch);
+        if let Role::Follower { leader, snapshot: Some(snapshot), .. } = self.role
+            && leader == node
+        {
+            return self.request(ctx, node, RaftRequest::FetchSnapshot { replica, epoch, snapshot });
+        }
+        let fetch = RaftRequest::Fetch {
+            replica,
+            epoch,
+            offset: self.disk.log().end(),
+            last_epoch: self.disk.log().last_epoch(),
+            high_watermark: self.high_watermark,
+            max_wait: MAX_FETCH_WAIT,
+        };
+        self.request(ctx, node, fetch)
+    }
+
+    /// From the leader, unless it does not answer (`maybeSendFetchToBestNode`).
+    fn fetch_from_best(&mut self, ctx: &mut Ctx<'_>, leader: BrokerId) -> Instant {
+        if self.network.has_timed_out(leader, ctx.now) {
+            self.network.forget(leader);
+            self.fetch_from_any(ctx)
+        } else if self.network.is_backing_off(leader, ctx.now) {
+            self.fetch_from_any(ctx)
+        } else if let Some(until) = self.network.waits_until(ctx.now) {
+            until
+        } else {
+            self.fetch_from(ctx, leader)
+        }
+    }
+
+    /// From a controller that can be asked, be it only to hear who leads (`maybeSendFetchToAnyBootstrap`). One at a time.
+    fn fetch_from_any(&mut self, ctx: &mut Ctx<'_>) -> Instant {
+        if let Some(until) = self.network.waits_until(ctx.now) {
+            return until;
+        }
+        let others: Vec<BrokerId> = self.spec.bootstrap.iter().copied().filter(|node| *node != self.spec.me).collect();
+        if others.is_empty() {
+            return Instant::MAX;
+        }
+        let first = ctx.random.below(others.len() as u64) as usize;
+        let candidates = || others.iter().cycle().skip(first).take(others.len());
+        match candidates().find(|node| self.network.ready_at(**node) <= ctx.now) {
+            Some(node) => self.fetch_from(ctx, *node),
+            None => candidates().map(|node| self.network.ready_at(*node)).min().unwrap_or(Instant::MAX),
+        }
+    }
+}
+
+/// `MAX_FETCH_WAIT_MS`.
+const MAX_FETCH_WAIT: Span = Span::from_ms(500);

@@ -1,0 +1,95 @@
+//! Snapshots: when they are written and deleted, and how one gets from the leader to a node that needs it.
+
+use std::sync::Arc;
+
+use faultline_types::observation::Observation;
+use faultline_types::time::{Instant, Span};
+
+use super::role::Role;
+use super::{Raft, RaftEvent};
+use crate::kafka::kraft::image::Image;
+use crate::kafka::kraft::messages::{RaftAnswer, RaftResponse};
+use crate::kafka::kraft::snapshot::Snapshot;
+use crate::kafka::kraft::voters::Replica;
+use crate::kafka::protocol::{EpochEnd, ErrorCode};
+use crate::world::Ctx;
+
+impl Raft {
+    /// Up to where everything is committed, as far as this node knows.
+    pub fn high_watermark(&self) -> u64 {
+        self.high_watermark.unwrap_or(0)
+    }
+
+    /// The offset of the first record that others can read here; a snapshot stands for those below.
+    pub fn log_start(&self) -> u64 {
+        self.disk.log().start()
+    }
+
+    /// The state machine has come to `image` by all records below `end`: that is to be kept (`createSnapshot`).
+    pub fn write_snapshot(&mut self, ctx: &mut Ctx<'_>, end: u64, image: &Image) {
+        self.disk.write_snapshot(ctx, end, image);
+    }
+
+    /// Looks once a minute for what is not to be kept (`RaftMetadataLogCleanerManager`). Returns when to look again, if that may be of any use.
+    pub(super) fn clean_log(&mut self, ctx: &mut Ctx<'_>) -> Instant {
+        if self.cleans_at <= ctx.now {
+            self.cleans_at = ctx.now + CLEANING_INTERVAL;
+            self.disk.clean(ctx, &self.spec.config);
+        }
+        if self.disk.log().has_older_snapshots() { self.cleans_at } else { Instant::MAX }
+    }
+
+    /// `handleFetchSnapshotRequest`. A snapshot of more than 8 MiB is asked for in pieces; here it comes as a whole.
+    pub(super) fn answer_snapshot(&mut self, now: Instant, replica: Replica, epoch: i32, id: EpochEnd) -> RaftResponse {
+        let error = self.leaders_error(epoch);
+        if error != ErrorCode::None {
+            return self.response(error, RaftAnswer::Heard);
+        }
+        let snapshot = self.disk.log().snapshot(id).cloned();
+        if let Role::Leader(leading) = &mut self.role
+            && snapshot.is_some()
+        {
+            leading.on_fetch(replica, now);
+        }
+        self.response(ErrorCode::None, RaftAnswer::Snapshot(snapshot))
+    }
+
+    /// The leader has a snapshot for this node, and no records.
+    pub(super) fn on_behind(&mut self, ctx: &mut Ctx<'_>, id: EpochEnd) {
+        if let Role::Follower { snapshot, .. } = &mut self.role {
+            *snapshot = Some(id);
+        }
+        self.heard_leader(ctx);
+    }
+
+    /// `handleFetchSnapshotResponse`. If the leader has deleted it meanwhile, it knows of a newer one.
+    pub(super) fn on_snapshot(&mut self, ctx: &mut Ctx<'_>, answer: Option<Arc<Snapshot>>) {
+        let Role::Follower { snapshot: awaited, .. } = &mut self.role else { return };
+        let awaited = awaited.take();
+        self.heard_leader(ctx);
+        if let Some(snapshot) = answer.filter(|snapshot| Some(snapshot.id) == awaited)
+            && self.disk.take_snapshot(ctx, snapshot).is_err()
+        {
+            ctx.exit(super::DISK_FAILED);
+        }
+    }
+
+    /// The log, which ended at `from`, begins with a snapshot of the leader's now. All of that is committed.
+    pub(super) fn on_snapshot_stored(&mut self, ctx: &mut Ctx<'_>, from: u64) {
+        let Some(snapshot) = self.disk.log().latest_snapshot() else { return };
+        let (EpochEnd { epoch, end_offset: end }, digest) = (snapshot.id, snapshot.digest);
+        ctx.observe(Observation::MetadataSnapshotLoaded { from, end, epoch, digest });
+        self.raise_high_watermark(ctx, Some(end));
+    }
+
+    /// A state machine that knows nothing yet, or less than the log can tell, begins with the latest snapshot (`updateListenersProgress`).
+    pub(super) fn deliver_snapshot(&mut self) {
+        if self.delivered == 0 || self.delivered < self.disk.log().start() {
+            let Some(snapshot) = self.disk.log().latest_snapshot() else { return };
+            self.delivered = snapshot.id.end_offset;
+            self.events.push_back(RaftEvent::Snapshot(Arc::clone(snapshot)));
+        }
+    }
+}
+
+const CLEANING_INTERVAL: Span = Span::from_secs(60);

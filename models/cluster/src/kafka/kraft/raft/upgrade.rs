@@ -1,0 +1,79 @@
+//! The upgrade from kraft.version 0 to 1, once and for good (`LeaderState.maybeAppendUpgradedKRaftVersion`): from then on the log tells who votes,
+//! and with which disk.
+
+use faultline_types::observation::Observation;
+use faultline_types::time::Instant;
+
+use super::Raft;
+use super::role::Role;
+use crate::kafka::kraft::voters::{VoterChangeEnd, Voters};
+use crate::world::Ctx;
+
+impl Raft {
+    /// An operator asks for it (`kafka-features.sh upgrade --feature kraft.version=1`). Only the leader can do it; see
+    /// [`Raft::voter_change_end`].
+    pub fn upgrade_version(&mut self, ctx: &mut Ctx<'_>) {
+        self.change_end = None;
+        self.inbox.push_back(super::Inbound::Upgrade);
+        self.run(ctx);
+    }
+
+    /// Whether voters can be added and removed (kraft.version 1).
+    pub(super) fn changes_voters(&self) -> bool {
+        self.spec.initial.is_some() || self.disk.log().voters().is_some()
+    }
+
+    pub(super) fn begin_upgrade(&mut self, ctx: &mut Ctx<'_>) {
+        if let Some(end) = self.answer_at_once(ctx.now) {
+            return self.answer_upgrade(ctx, end);
+        }
+        let record = self.append_voters(ctx, Voters::clone);
+        if let Role::Leader(leading) = &mut self.role {
+            leading.upgrade = record;
+        }
+    }
+
+    /// What the operator is told if nothing has to be written.
+    fn answer_at_once(&self, now: Instant) -> Option<VoterChangeEnd> {
+        let Role::Leader(leading) = &self.role else { return Some(VoterChangeEnd::LeaderGone) };
+        let rules = self.spec.rules;
+        if !rules.knows_version {
+            Some(VoterChangeEnd::UnknownFeature)
+        } else if self.high_watermark.is_none() {
+            // Its controller is not active yet.
+            Some(VoterChangeEnd::LeaderGone)
+        } else if self.changes_voters() {
+            Some(VoterChangeEnd::Done)
+        } else if !rules.upgrades_version {
+            Some(VoterChangeEnd::Ineffective)
+        } else {
+            // A voter tells each new leader what it can do, and which disk it has, when it has followed it for a while (`UpdateRaftVoter`).
+            let known = |voter| leading.has_followed(voter, now, self.spec.config.fetch_timeout());
+            (!self.others().into_iter().all(known)).then_some(VoterChangeEnd::NotAllSupport)
+        }
+    }
+
+    /// The high watermark of the leader has risen.
+    pub(super) fn complete_upgrade(&mut self, ctx: &mut Ctx<'_>) {
+        if let Role::Leader(leading) = &self.role
+            && leading.upgrade.is_some()
+            && leading.upgrade < self.high_watermark
+        {
+            self.end_upgrade(ctx, VoterChangeEnd::Done);
+        }
+    }
+
+    /// The upgrade under way, if any, is over for whoever asked for it.
+    pub(super) fn end_upgrade(&mut self, ctx: &mut Ctx<'_>, end: VoterChangeEnd) {
+        if let Role::Leader(leading) = &mut self.role
+            && leading.upgrade.take().is_some()
+        {
+            self.answer_upgrade(ctx, end);
+        }
+    }
+
+    fn answer_upgrade(&mut self, ctx: &mut Ctx<'_>, end: VoterChangeEnd) {
+        self.change_end = Some(end);
+        ctx.observe(Observation::KraftVersionUpgrade { end });
+    }
+}

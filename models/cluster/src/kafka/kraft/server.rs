@@ -1,0 +1,149 @@
+//! `ControllerServer`: the process of a controller that is no broker.
+
+use std::hash::Hash;
+use std::sync::Arc;
+
+use faultline_types::defect::{Defect, Defects};
+use faultline_types::fingerprint::Fingerprint;
+use faultline_types::id::ConnId;
+use faultline_types::process::{Input, Loss, Process, TERMINATED};
+use faultline_types::random::Random;
+
+use super::controller::QuorumController;
+use super::raft::{Raft, RaftSpec};
+use crate::kafka::channel::{ChannelId, ConnInput};
+use crate::kafka::config::BrokerConfig;
+use crate::kafka::protocol::{Body, Frame, Origin, Request, Response};
+use crate::kafka::{Racks, Timer as KafkaTimer};
+use crate::world::{CONTROLLER_PORT, Ctx, In, Message, Timer};
+
+/// What a controller is made of.
+#[derive(Clone, Debug, Hash)]
+pub struct ControllerSpec {
+    /// Its node of the quorum.
+    pub raft: RaftSpec,
+    /// Its other options: those that apply to the cluster count.
+    pub config: Arc<BrokerConfig>,
+    /// Where each broker stands. Real controllers learn it when they register.
+    pub racks: Racks,
+    /// Which defects it has.
+    pub defects: Defects,
+}
+
+/// A controller.
+#[derive(Clone, Debug, Hash)]
+pub struct Controller {
+    spec: Arc<ControllerSpec>,
+    raft: Raft,
+    controller: QuorumController,
+}
+
+impl Controller {
+    /// A controller that has never run.
+    pub fn new(spec: ControllerSpec) -> Self {
+        let raft = Raft::new(spec.raft.clone());
+        Self { controller: new_controller(&spec), spec: Arc::new(spec), raft }
+    }
+
+    /// Whether it takes itself for the active controller: its gauge ActiveControllerCount, read live.
+    pub fn is_active_controller(&self) -> bool {
+        self.controller.is_active()
+    }
+
+    /// Its node of the quorum.
+    pub fn raft(&self) -> &Raft {
+        &self.raft
+    }
+
+    /// The cluster's metadata as it knows it.
+    pub fn metadata(&self) -> &super::image::Image {
+        self.controller.image()
+    }
+
+    fn dispatch(&mut self, input: In, ctx: &mut Ctx<'_>) {
+        match input {
+            Input::Start => {
+                ctx.listen(CONTROLLER_PORT);
+                self.raft.start(ctx);
+            }
+            Input::Terminate => self.raft.stop(ctx),
+            Input::Message { conn, message: Message::Kafka(frame) } => self.on_frame(ctx, conn, frame),
+            Input::Opened { conn } => self.raft.on_conn(ctx, ConnInput::Opened(conn)),
+            Input::Closed { conn, reason } => self.raft.on_conn(ctx, ConnInput::Closed(conn, reason)),
+            Input::Timer { timer: Timer::Kafka(KafkaTimer::Channel(timer)), .. } => {
+                if let ChannelId::Quorum(node) = timer.channel {
+                    self.raft.on_channel_timer(ctx, node, timer.kind);
+                }
+            }
+            Input::Timer { timer: Timer::Kafka(KafkaTimer::Kraft(timer)), .. } => {
+                match timer {
+                    super::KraftTimer::Raft => self.raft.on_timer(ctx),
+                    super::KraftTimer::ChangeVoters(change) => self.raft.change_voters(ctx, change),
+                    super::KraftTimer::UpgradeVersion => self.raft.upgrade_version(ctx),
+                    _ => {}
+                }
+                self.controller.on_timer(ctx, &mut self.raft, timer);
+            }
+            Input::Disk { token, result } => {
+                self.raft.on_disk(ctx, token, result);
+            }
+            // Not of this process's vocabulary.
+            Input::Accepted { .. } | Input::Message { .. } | Input::Timer { .. } | Input::Datagram { .. } => {}
+        }
+    }
+
+    fn on_frame(&mut self, ctx: &mut Ctx<'_>, conn: ConnId, frame: Frame) {
+        let Frame { correlation, meant_for, body } = frame;
+        match body {
+            Body::Request(_)
+                if meant_for.is_some_and(|node| node != self.spec.raft.me)
+                    && !self.spec.defects.has(Defect::MisroutedConnection) =>
+            {
+                ctx.close(conn);
+            }
+            Body::Request(Request::ApiVersions) => {
+                ctx.send(conn, Message::Kafka(Frame::response(correlation, Response::ApiVersions)));
+            }
+            Body::Request(Request::Raft(request)) => self.raft.on_request(ctx, Origin { conn, correlation }, *request),
+            Body::Request(request) => {
+                let origin = Origin { conn, correlation };
+                if self.controller.on_request(ctx, &mut self.raft, origin, request).is_some() {
+                    // Nobody asks a controller for records.
+                    ctx.close(conn);
+                }
+            }
+            Body::Response(_) => self.raft.on_conn(ctx, ConnInput::Frame(conn, Frame { correlation, meant_for, body })),
+        }
+    }
+}
+
+fn new_controller(spec: &ControllerSpec) -> QuorumController {
+    let RaftSpec { me, config, rules, .. } = &spec.raft;
+    let controller =
+        QuorumController::new(*me, Arc::clone(&spec.config), Arc::clone(config), *rules, Arc::clone(&spec.racks));
+    controller.with_defects(spec.defects)
+}
+
+impl Process for Controller {
+    type Message = Message;
+    type Timer = Timer;
+
+    fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
+        self.dispatch(input, ctx);
+        while let Some(event) = self.raft.next_event() {
+            self.controller.on_event(ctx, &mut self.raft, event);
+        }
+        if self.raft.has_stopped(ctx.now) {
+            ctx.exit(TERMINATED);
+        }
+    }
+
+    fn crash(&mut self, loss: Loss, random: &mut Random) -> bool {
+        self.controller = new_controller(&self.spec);
+        self.raft.crash(loss, random)
+    }
+
+    fn fold_state(&self, into: &mut Fingerprint) {
+        self.hash(into);
+    }
+}

@@ -1,0 +1,238 @@
+//! Controllers alone, over perfect streams that can be held: what brokers would ask is put in by hand.
+
+mod controller;
+mod quorum;
+mod snapshots;
+mod voters;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use faultline_types::defect::Defects;
+use faultline_types::id::{Address, BrokerId, ConnId, ProcessId};
+use faultline_types::observation::{Observation, Observed, QuorumRole};
+use faultline_types::process::{Input, Loss};
+use faultline_types::random::Random;
+use faultline_types::release::Release;
+use faultline_types::time::{Instant, Span};
+
+use super::KraftTimer;
+use super::config::QuorumConfig;
+use super::image::Image;
+use super::messages::{BrokerHeartbeat, BrokerRegistration};
+use super::raft::RaftSpec;
+use super::rules::Rules;
+use super::server::{Controller, ControllerSpec};
+use super::voters::{Directory, VoterChange, VoterChangeEnd, Voters};
+use crate::kafka::Timer as KafkaTimer;
+use crate::kafka::config::BrokerConfig;
+use crate::kafka::protocol::{Frame, Request};
+use crate::testing::Harness;
+use crate::world::{CONTROLLER_PORT, Message, Timer};
+
+pub(super) struct Cluster {
+    pub(super) harness: Harness<Controller>,
+    voters: u16,
+    /// Brokers that send heartbeats, with what they say.
+    pub(super) beating: BTreeMap<i32, BrokerHeartbeat>,
+    /// Controllers that brokers reach.
+    pub(super) reachable: BTreeSet<u16>,
+    /// What [`Cluster::crash_or_restart`] has crashed.
+    down: Vec<u16>,
+    correlation: u32,
+}
+
+impl Cluster {
+    /// So many voters of a release. Voter `n` is node `n + 1`.
+    pub(super) fn new(voters: u16, release: &str) -> Self {
+        Self::with(voters, release, BrokerConfig::default())
+    }
+
+    pub(super) fn with(voters: u16, release: &str, config: BrokerConfig) -> Self {
+        Self::made_of(voters, None, release, config, QuorumConfig::default())
+    }
+
+    /// A quorum whose voters can change: so many controllers, of which the first ones vote.
+    pub(super) fn dynamic(controllers: u16, voters: u16, release: &str) -> Self {
+        let initial = Voters::new((0..voters).map(node), Directory::FIRST);
+        Self::made_of(controllers, Some(initial), release, BrokerConfig::default(), QuorumConfig::default())
+    }
+
+    /// The same with `controller.quorum.auto.join.enable`.
+    pub(super) fn joining(controllers: u16, voters: u16, release: &str, auto_join_enable: bool) -> Self {
+        let initial = Voters::new((0..voters).map(node), Directory::FIRST);
+        let quorum = QuorumConfig { auto_join_enable, ..QuorumConfig::default() };
+        Self::made_of(controllers, Some(initial), release, BrokerConfig::default(), quorum)
+    }
+
+    fn made_of(
+        voters: u16,
+        initial: Option<Voters>,
+        release: &str,
+        config: BrokerConfig,
+        quorum: QuorumConfig,
+    ) -> Self {
+        let rules = Rules::of(Release::parse(release).expect("a release"));
+        let address = |process| Address { process: ProcessId(process), port: CONTROLLER_PORT };
+        let addresses = Arc::new((0..voters).map(|process| (node(process), address(process))).collect());
+        let spec = |process| ControllerSpec {
+            raft: RaftSpec {
+                me: node(process),
+                controllers: Arc::clone(&addresses),
+                bootstrap: (0..voters).map(node).collect(),
+                initial: initial.clone(),
+                config: Arc::new(quorum.clone()),
+                rules,
+                defects: Defects::NONE,
+                setup_timeouts: (Span::from_secs(10), Span::from_secs(30)),
+            },
+            config: Arc::new(config.clone()),
+            racks: Arc::default(),
+            defects: Defects::NONE,
+        };
+        let harness = Harness::new((0..voters).map(|process| Controller::new(spec(process))).collect());
+        let (beating, reachable) = (BTreeMap::new(), (0..voters).collect());
+        Self { harness, voters, beating, reachable, down: Vec::new(), correlation: 0 }
+    }
+
+    /// Runs for a while; brokers say that they live every 2 s.
+    pub(super) fn run_for(&mut self, span: Span) {
+        let end = self.harness.now() + span;
+        while self.harness.now() < end {
+            let step = (end - self.harness.now()).min(Span::from_secs(2));
+            self.harness.run_for(step);
+            for heartbeat in self.beating.clone().into_values() {
+                self.ask(Request::BrokerHeartbeat(heartbeat));
+            }
+        }
+    }
+
+    /// Asks every controller that takes itself for the active one and can be reached.
+    pub(super) fn ask(&mut self, request: Request) {
+        for voter in self.active().into_iter().filter(|voter| self.reachable.contains(voter)).collect::<Vec<_>>() {
+            self.correlation += 1;
+            let message = Message::Kafka(Frame::request(self.correlation, request.clone()));
+            self.harness.input(voter, Input::Message { conn: ConnId(1_000_000), message });
+        }
+    }
+
+    /// Whoever leads in the newest epoch.
+    pub(super) fn newest_leader(&self) -> Option<u16> {
+        let leads = |voter: &u16| self.harness.process(*voter).raft().leads() && self.harness.is_up(*voter);
+        (0..self.voters).filter(leads).max_by_key(|voter| self.epoch(*voter))
+    }
+
+    /// An operator asks the leader for a change, if there is one.
+    pub(super) fn begin(&mut self, change: VoterChange) -> Option<u16> {
+        self.command(KraftTimer::ChangeVoters(change))
+    }
+
+    fn command(&mut self, command: KraftTimer) -> Option<u16> {
+        let leader = self.newest_leader()?;
+        self.harness.signal(leader, Timer::Kafka(KafkaTimer::Kraft(command)));
+        Some(leader)
+    }
+
+    /// The same, and waits for what comes of it.
+    pub(super) fn change(&mut self, change: VoterChange) -> Option<VoterChangeEnd> {
+        let leader = self.begin(change)?;
+        self.end(leader)
+    }
+
+    /// An operator upgrades kraft.version, and waits for what comes of it.
+    pub(super) fn upgrade(&mut self) -> Option<VoterChangeEnd> {
+        let leader = self.command(KraftTimer::UpgradeVersion)?;
+        self.end(leader)
+    }
+
+    fn end(&mut self, leader: u16) -> Option<VoterChangeEnd> {
+        for _ in 0..30 {
+            if let Some(end) = self.harness.process(leader).raft().voter_change_end() {
+                return Some(end);
+            }
+            self.run_for(Span::from_ms(100));
+        }
+        None
+    }
+
+    /// Registers a broker; it is heard from now on, and unfenced with its first heartbeat.
+    pub(super) fn join(&mut self, broker: i32, incarnation: u64) {
+        let id = BrokerId(broker);
+        self.ask(Request::BrokerRegistration(BrokerRegistration { broker: id, incarnation, clean_since: None }));
+        let known = self.metadata().broker(id).filter(|known| known.incarnation == incarnation);
+        let broker_epoch = known.map_or(-1, |known| known.broker_epoch);
+        let (want_fence, want_shut_down) = (false, false);
+        let beat = BrokerHeartbeat {
+            broker: id,
+            broker_epoch,
+            metadata_offset: i64::MAX,
+            offline_replicas: Vec::new(),
+            want_fence,
+            want_shut_down,
+        };
+        self.beating.insert(broker, beat.clone());
+        self.ask(Request::BrokerHeartbeat(beat));
+    }
+
+    /// Controllers that take themselves for the active one.
+    pub(super) fn active(&self) -> Vec<u16> {
+        (0..self.voters).filter(|voter| self.harness.process(*voter).is_active_controller()).collect()
+    }
+
+    /// The only active controller.
+    pub(super) fn leader(&self) -> u16 {
+        let active = self.active();
+        assert_eq!(active.len(), 1, "{active:?} are active at {}", self.harness.now());
+        active[0]
+    }
+
+    /// The metadata of the newest active controller.
+    pub(super) fn metadata(&self) -> &Image {
+        let epoch = |voter: &u16| self.epoch(*voter);
+        let newest = self.active().into_iter().max_by_key(epoch).expect("somebody is active");
+        self.harness.process(newest).metadata()
+    }
+
+    pub(super) fn epoch(&self, voter: u16) -> i32 {
+        self.harness.process(voter).raft().leadership().epoch
+    }
+
+    /// Cuts a voter off from all others.
+    pub(super) fn isolate(&mut self, voter: u16) {
+        (0..self.voters).filter(|other| *other != voter).for_each(|other| self.harness.hold(voter, other));
+    }
+
+    pub(super) fn heal(&mut self) {
+        for a in 0..self.voters {
+            (0..a).for_each(|b| self.harness.release(a, b));
+        }
+    }
+
+    /// A controller crashes and loses what chance will have; one that is down already comes back, with all others.
+    pub(super) fn crash_or_restart(&mut self, controller: u16, random: &mut Random) {
+        if self.down.contains(&controller) {
+            return self.restart();
+        }
+        self.harness.crash(controller, *random.pick(&[Loss::Memory, Loss::PageCache, Loss::Unsynced]));
+        self.down.push(controller);
+    }
+
+    /// Whatever has crashed at random comes back.
+    pub(super) fn restart(&mut self) {
+        self.down.drain(..).for_each(|controller| self.harness.restart(controller));
+    }
+
+    /// When a voter took a role after `since`.
+    pub(super) fn took(&self, voter: u16, role: QuorumRole, since: Instant) -> Option<Instant> {
+        let takes = |observed: &&Observed| {
+            observed.process == ProcessId(voter)
+                && observed.at > since
+                && matches!(observed.what, Observation::QuorumRole { role: taken, .. } if taken == role)
+        };
+        self.harness.observed.iter().find(takes).map(|observed| observed.at)
+    }
+}
+
+pub(super) fn node(process: u16) -> BrokerId {
+    BrokerId(i32::from(process) + 1)
+}

@@ -1,0 +1,89 @@
+//! What brokers hear of their replicas in KRaft mode alone (`ReplicaManager.applyDelta`): a metadata log tells each change of an ISR, and
+//! that a partition has no leader. The controller of ZooKeeper mode tells neither.
+
+use std::sync::Arc;
+
+use faultline_types::id::{Topic, TopicPartition};
+
+use super::isr::IsrState;
+use super::partition::{Partition, Shared, Wake};
+use super::{CoordinatorEvent, ReplicaManager};
+use crate::kafka::kraft::rules::Rules;
+use crate::kafka::metadata_cache::MetadataCache;
+use crate::kafka::protocol::{LeaderAndIsr, PartitionLeadership};
+use crate::world::Ctx;
+
+impl ReplicaManager {
+    /// Switches the min ISR rules of KAFKA-15583 on or off; see [`Rules::guards_high_watermark`].
+    pub fn guard_high_watermark(&mut self, guard: bool) {
+        self.shared.has_strict_min_isr = guard;
+    }
+
+    /// Adopts the replication rules of a release in KRaft mode.
+    pub(crate) fn set_kraft_rules(&mut self, rules: Rules) {
+        self.guard_high_watermark(rules.guards_high_watermark);
+        self.shared.rejects_stale_fetches = rules.rejects_stale_fetches;
+    }
+
+    /// Sets the broker epoch that fetches carry from now on (KIP-903).
+    pub(crate) fn set_broker_epoch(&mut self, epoch: i64) {
+        self.shared.broker_epoch = Some(epoch);
+    }
+
+    /// Takes what [`ReplicaManager::leader_and_isr`] would not: to be called before it with the same partitions.
+    pub fn follow_metadata(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, news: &[PartitionLeadership]) {
+        for told in news {
+            let (id, state) = (told.partition, &told.state);
+            // The coordinator follows the metadata, not the replica (`BrokerMetadataPublisher.updateCoordinator`).
+            if id.topic == Topic::CONSUMER_OFFSETS
+                && self.offline.contains_key(id)
+                && state.leader != Some(self.shared.broker)
+            {
+                let leader_epoch = Some(state.leader_epoch);
+                self.coordinator_events.push(CoordinatorEvent::Resigned { partition: id.partition, leader_epoch });
+            }
+            let Some(partition) = self.partitions.get_mut(id) else { continue };
+            if state.partition_epoch <= partition.partition_epoch || state.leader_epoch < partition.leader_epoch {
+                continue;
+            }
+            if state.leader_epoch == partition.leader_epoch {
+                partition.take_isr(ctx, cache, &mut self.shared, state);
+            } else if state.leader.is_none() {
+                self.lose_leader(ctx, id, told);
+            }
+        }
+        self.complete_woken_fetches(ctx, cache);
+    }
+
+    /// Nobody leads: whoever did ceases to, and whoever followed has nobody to follow.
+    fn lose_leader(&mut self, ctx: &mut Ctx<'_>, id: TopicPartition, told: &PartitionLeadership) {
+        self.remove_fetcher(id);
+        let Some(partition) = self.partitions.get_mut(id) else { return };
+        let led = partition.is_leader();
+        partition.step_down(ctx, &mut self.shared);
+        partition.leader = None;
+        partition.leader_epoch = told.state.leader_epoch;
+        partition.partition_epoch = told.state.partition_epoch;
+        partition.controller_epoch = told.controller_epoch;
+        self.note_leadership(id, led);
+    }
+}
+
+impl Partition {
+    /// Another state in the same leader epoch: its ISR counts for the leader, whether it has asked for it or not.
+    fn take_isr(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, shared: &mut Shared, state: &LeaderAndIsr) {
+        self.partition_epoch = state.partition_epoch;
+        if !self.is_leader() {
+            return;
+        }
+        let was_pending = self.isr.proposed().is_some();
+        self.isr = IsrState::Committed(Arc::clone(&state.isr));
+        if was_pending {
+            self.observe_change_end(ctx, Some(state.partition_epoch));
+        }
+        self.observe_isr(ctx);
+        shared.metrics.changed = true;
+        self.announce(&mut shared.sessions, Wake::Nobody);
+        self.maybe_increment_high_watermark(ctx, cache, shared);
+    }
+}

@@ -1,0 +1,146 @@
+//! The known defects: with the switch on the real failure comes back, with it off it does not.
+
+use super::*;
+
+/// Runs a script at every moment of a synchronisation: with the defect some of them must break a law, without it none.
+fn check(defects: &[Defect], script: fn(&[Defect], u64) -> Vec<String>) {
+    let sweep = |defects: &[Defect]| -> Vec<String> { (0..1_200).flat_map(|step| script(defects, step)).collect() };
+    assert_eq!(sweep(&[]), Vec::<String>::new(), "repaired");
+    assert_ne!(sweep(defects), Vec::<String>::new(), "with {defects:?}");
+}
+
+/// A tail that only the old leader has becomes committed because a follower acknowledges NEWLEADER; then both crash.
+fn follower_loses_what_it_acknowledged(defects: &[Defect], step: u64) -> Vec<String> {
+    let mut e = Ensemble::new(3, 1, defects);
+    e.ms(1_000);
+    e.dial(0, 2);
+    assert!(e.ask(0, create("/a")).is_ok());
+    e.hold_between(&[2], &[0, 1]);
+    (0..4).for_each(|n| {
+        e.send(0, create(&format!("/tail{n}")));
+    });
+    e.ms(100);
+    (0..3).for_each(|id| e.h.crash(id, Loss::Memory));
+    e.release_between(&[2], &[0, 1]);
+    [1, 2].into_iter().for_each(|id| e.h.restart(id));
+    // Election and discovery take at least this long.
+    e.ms(204);
+    e.h.run_for(Span::from_us(100 * step));
+    e.h.crash(1, Loss::PageCache);
+    e.h.run_for(Span::from_us(600));
+    e.h.crash(2, Loss::PageCache);
+    [0, 1].into_iter().for_each(|id| e.h.restart(id));
+    e.ms(2_000);
+    broken_laws(&e.h.observed)
+}
+
+/// A follower enters the new epoch, crashes before it has that epoch's history, and later wins by the epoch alone.
+fn follower_wins_with_an_epoch_it_has_no_history_of(defects: &[Defect], step: u64) -> Vec<String> {
+    let mut e = Ensemble::new(3, 1, defects);
+    e.ms(1_000);
+    e.dial(0, 2);
+    // With something in common the leader sends a DIFF; a snapshot would be synced first in either version.
+    assert!(e.ask(0, create("/a")).is_ok());
+    e.h.crash(0, Loss::Memory);
+    // How much of an unsynced tail survives a power loss is drawn from the process's stream: other draws for other steps.
+    (0..step % 5).for_each(|_| e.h.crash(0, Loss::PageCache));
+    (0..4).for_each(|n| assert!(e.ask(0, create(&format!("/c{n}"))).is_ok()));
+    e.h.crash(2, Loss::Memory);
+    e.ms(1_000);
+    e.h.restart(0);
+    e.ms(203);
+    e.h.run_for(Span::from_us(100 * step));
+    e.h.crash(0, Loss::PageCache);
+    e.h.crash(1, Loss::Memory);
+    [0, 2].into_iter().for_each(|id| e.h.restart(id));
+    e.ms(2_000);
+    broken_laws(&e.h.observed)
+}
+
+#[test]
+fn zookeeper_4646_an_acknowledged_history_is_lost() {
+    check(&[Defect::NewLeaderAckBeforeSync], follower_loses_what_it_acknowledged);
+}
+
+#[test]
+fn zookeeper_4643_a_committed_transaction_is_truncated() {
+    check(&[Defect::NewLeaderAckBeforeSync], follower_wins_with_an_epoch_it_has_no_history_of);
+}
+
+/// How many of so many writes hang although a quorum has logged them: one follower's link is slow, another one re-joins the
+/// leader that never stepped down and is synchronised with the outstanding write.
+fn swallowed_acks(defects: &[Defect], writes: usize) -> usize {
+    let mut e = Ensemble::new(4, 1, defects);
+    e.ms(1_000);
+    e.dial(0, 3);
+    let mut hung = 0;
+    for n in 0..writes {
+        e.hold_between(&[1], &[2, 3]);
+        e.h.crash(0, Loss::Memory);
+        let xid = e.send(0, create(&format!("/n{n}")));
+        e.ms(50);
+        assert_eq!(e.reply(0, xid), None, "two of four are no quorum");
+        e.h.restart(0);
+        e.ms(3_000);
+        assert_eq!(e.leader(), Some(3));
+        hung += usize::from(e.reply(0, xid).is_none());
+        e.release_between(&[1], &[2, 3]);
+        e.ms(2_000);
+        assert!(e.reply(0, xid).is_some(), "the slow follower's ACK commits it");
+    }
+    assert_eq!(broken_laws(&e.h.observed), Vec::<String>::new());
+    hung
+}
+
+#[test]
+fn zookeeper_4685_an_ack_of_a_proposal_is_swallowed_and_the_write_hangs() {
+    let both = [Defect::AckOvertakesNewLeader, Defect::NewLeaderAckBeforeSync];
+    assert_eq!(swallowed_acks(&[], 40), 0);
+    assert!(swallowed_acks(&both[..1], 40) > 0, "also when the log is written first");
+    // Each of the two threads waits for a core once, of 20 ms at the longest, and the sync thread for the disk, 0.5 ms: it is first
+    // 86 times of 400. It would be 64 times if it waited twice, and 170 if the main thread did.
+    let swallowed = swallowed_acks(&both, 400);
+    assert!((74..=110).contains(&swallowed), "{swallowed} of 400");
+}
+
+#[test]
+fn zookeeper_4712_a_surviving_sync_thread_makes_log_and_memory_differ() {
+    let broken = |defects: &[Defect]| (0..400).find(|seed| !chaos(*seed, defects).broken.is_empty());
+    assert!(broken(&[Defect::SyncThreadSurvivesShutdown]).is_some());
+    // All together they break laws, never the model.
+    assert!(broken(Defect::ALL).is_some());
+    (0..100).for_each(|seed| drop(chaos(seed, Defect::ALL)));
+}
+
+/// How often a follower goes LOOKING again after 30 restarts while a client writes.
+fn restarts_of_a_learner_under_load(defects: &[Defect]) -> usize {
+    let mut random = Random::new(1, faultline_types::random::Purpose::Workload, 0);
+    let mut e = Ensemble::new(3, 1, defects);
+    e.ms(1_000);
+    e.dial(0, 2);
+    let since = e.h.now();
+    for _ in 0..30 {
+        e.h.crash(0, Loss::Memory);
+        e.ms(100);
+        e.h.restart(0);
+        let joining = e.h.now();
+        while e.h.now().since(joining) < Span::from_ms(300) {
+            e.send(0, create("/n"));
+            e.h.run_for(random.span(Span::from_us(300), Span::from_ms(4)));
+        }
+    }
+    e.ms(2_000);
+    e.assert_agreement(&[0, 1, 2]);
+    let looking = |o: &&faultline_types::observation::Observed| {
+        o.process == ProcessId(0)
+            && o.at >= since
+            && matches!(o.what, Observation::ZkRole { role: ZkRole::Looking, .. })
+    };
+    e.h.observed.iter().filter(looking).count() - 30
+}
+
+#[test]
+fn zookeeper_4394_a_commit_before_uptodate_throws_the_learner_back() {
+    assert_eq!(restarts_of_a_learner_under_load(&[]), 0);
+    assert!(restarts_of_a_learner_under_load(&[Defect::CommitBeforeUpToDate]) > 0);
+}

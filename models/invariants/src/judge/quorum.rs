@@ -1,0 +1,38 @@
+//! Observations of the metadata quorum of KRaft mode.
+
+use faultline_types::kafka::kraft::records::Record;
+use faultline_types::observation::{Observation, Observed};
+
+use crate::forgetting::Forgotten;
+use crate::judge::Judge;
+use crate::views::store::StoreEvent;
+
+impl Judge {
+    pub(super) fn on_quorum(&mut self, observed: &Observed) {
+        let (at, process) = (observed.at, observed.process);
+        if let Observation::QuorumVoterChange { change, end } = observed.what {
+            self.quorum.on_voter_change(change, end);
+            return self.ledger.set_leaderless(self.quorum.is_lost());
+        }
+        let Observation::MetadataCommitted { base_offset, epoch, records } = &observed.what else {
+            if let Some(end) = self.quorum.forgets(&observed.what, process) {
+                self.quorum.on_forgotten(end);
+                self.seen.store.read_again_from(end);
+                self.ledger.on_forgotten(Forgotten::Kafkas);
+                (0..self.seen.roster.facts.partitions.len())
+                    .for_each(|partition| self.seen.gate.on_forgotten(partition));
+            }
+            return self.quorum.observe(&observed.what, self.seen.views(at, process), &mut self.ledger);
+        };
+        if records.iter().any(Record::is_control) {
+            self.quorum.on_committed(*base_offset, records);
+            self.ledger.set_leaderless(self.quorum.is_lost());
+        }
+        let mut events = std::mem::take(&mut self.events);
+        self.seen.store.apply_records(*base_offset, *epoch, records, &self.seen.roster, &mut events);
+        // A batch takes effect at once. Whoever is registered by it may lead by it too.
+        events.sort_by_key(|event| !matches!(event, StoreEvent::PartitionState { .. }));
+        self.on_store_events(&mut events, at, process);
+        self.events = events;
+    }
+}

@@ -1,0 +1,220 @@
+//! The laws of ZooKeeper's servers, and what each of their observations means to them.
+
+use faultline_types::id::{ProcessId, Zxid};
+use faultline_types::observation::{DownCause, Observation, Observed, ZkRole};
+use faultline_types::time::Instant;
+use faultline_types::zk::protocol::{Txn, TxnBody};
+
+use crate::forgetting::Forgotten;
+use crate::judge::Judge;
+use crate::views::zk_deliveries::ZkDeliveries;
+use crate::views::zk_disks::ZkDisk;
+use crate::views::zk_nodes::Misfit;
+use crate::views::zk_nodes::ZkNodes;
+use crate::zookeeper::ack_durable;
+use crate::zookeeper::agreement;
+use crate::zookeeper::cas;
+use crate::zookeeper::committed_monotonic;
+use crate::zookeeper::epoch_after_history;
+use crate::zookeeper::global_primary_order;
+use crate::zookeeper::honest_zxid;
+use crate::zookeeper::integrity::Integrity;
+use crate::zookeeper::leadership::Leadership;
+use crate::zookeeper::legal_message;
+use crate::zookeeper::local_primary_order;
+use crate::zookeeper::primary_integrity;
+use crate::zookeeper::read_session_order::ReadSessionOrder;
+use crate::zookeeper::replicas_equal::ReplicasEqual;
+use crate::zookeeper::session_safety;
+use crate::zookeeper::total_order;
+use crate::zookeeper::version_agreement;
+
+/// What these laws remember.
+#[derive(Clone, Debug)]
+pub(super) struct ZooKeeperLaws {
+    leadership: Leadership,
+    integrity: Integrity,
+    replicas_equal: ReplicasEqual,
+    read_session_order: ReadSessionOrder,
+    deliveries: ZkDeliveries,
+    disks: Vec<ZkDisk>,
+    nodes: ZkNodes,
+    /// Taken and given back at each use, to save allocations.
+    misfits: Vec<Misfit>,
+}
+
+impl ZooKeeperLaws {
+    pub(super) fn new(servers: usize) -> Self {
+        Self {
+            leadership: Leadership::default(),
+            integrity: Integrity::default(),
+            replicas_equal: ReplicasEqual::default(),
+            read_session_order: ReadSessionOrder::default(),
+            deliveries: ZkDeliveries::new(servers),
+            disks: vec![ZkDisk::default(); servers],
+            nodes: ZkNodes::default(),
+            misfits: Vec::new(),
+        }
+    }
+}
+
+impl Judge {
+    /// What a server did to a transaction, or what a client was told.
+    pub(super) fn on_ensemble(&mut self, observed: &Observed) {
+        let (at, process) = (observed.at, observed.process);
+        match observed.what {
+            Observation::ZkPropose { zxid, content } => self.zookeeper.integrity.on_propose(zxid, content),
+            Observation::ZkReply { session, zxid } => {
+                let views = self.seen.views(at, process);
+                self.zookeeper.read_session_order.judge(session, zxid, views, &mut self.ledger);
+            }
+            Observation::ZkSessionExpiring { session, timeout, silent } => {
+                self.seen.store.on_expiring(session);
+                session_safety::on_expiring(session, timeout, silent, self.seen.views(at, process), &mut self.ledger);
+            }
+            Observation::ZkElection { vote, applied, logged } => {
+                honest_zxid::judge(vote, applied, logged, self.seen.views(at, process), &mut self.ledger);
+            }
+            Observation::ZkIllegalMessage { ref what } => {
+                legal_message::on_illegal(what, self.seen.views(at, process), &mut self.ledger);
+            }
+            _ => {
+                if let Some(server) = self.seen.roster.server(process) {
+                    self.on_zk_disk(observed, server);
+                }
+            }
+        }
+    }
+
+    fn on_zk_disk(&mut self, observed: &Observed, server: usize) {
+        let (at, process) = (observed.at, observed.process);
+        match observed.what {
+            Observation::ZkLog { zxid, .. } => self.zookeeper.disks[server].on_log(zxid),
+            Observation::ZkAck { history, .. } => self.zookeeper.disks[server].on_ack(history),
+            Observation::ZkEpochEntered { epoch, history } => {
+                let knows_all = self.seen.history.committed_before(epoch).is_none_or(|committed| committed <= history);
+                self.zookeeper.disks[server].on_epoch(epoch, history);
+                self.zookeeper.disks[server].forgot &= !knows_all;
+            }
+            Observation::ZkTruncate { epoch, from, zxid } => {
+                let views = self.seen.views(at, process);
+                let delivered = views.history.delivered_by(server);
+                committed_monotonic::on_truncate((from, zxid), epoch, delivered, views, &mut self.ledger);
+                self.zookeeper.disks[server].on_truncate(zxid);
+            }
+            Observation::ZkLoaded { zxid, durable } => {
+                self.on_zk_crash(server, zxid, at, process);
+                self.zookeeper.disks[server].on_loaded(zxid, durable);
+            }
+            _ => {}
+        }
+    }
+
+    /// A server went down.
+    pub(super) fn on_zk_down(&mut self, server: usize, cause: &DownCause, at: Instant, process: ProcessId) {
+        if *cause == DownCause::DiskLost {
+            self.zookeeper.disks[server].on_lost();
+        }
+        if *cause == DownCause::HostCrash {
+            let durable = self.zookeeper.disks[server].durable;
+            self.on_zk_crash(server, durable, at, process);
+            self.zookeeper.disks[server].owe_no_more_than(durable);
+        }
+    }
+
+    fn on_zk_crash(&mut self, server: usize, left: Zxid, at: Instant, process: ProcessId) {
+        let views = self.seen.views(at, process);
+        let disk = &self.zookeeper.disks[server];
+        ack_durable::judge(disk, left, views, &mut self.ledger);
+        epoch_after_history::judge(disk, left, views, &mut self.ledger);
+    }
+
+    /// A server leads in `epoch` with a log up to `last`. If a quorum took it that had forgotten what it had vouched for, what was
+    /// committed behind `last` is forgotten, and what rests on that is promised no more.
+    pub(super) fn on_zk_leader_taken(&mut self, role: ZkRole, (epoch, last): (u32, Zxid), process: ProcessId) {
+        let missed = role == ZkRole::Leading
+            && self.seen.history.committed_before(epoch).is_some_and(|committed| last < committed);
+        let again = role == ZkRole::Synchronizing && self.zookeeper.leadership.led_by_another(epoch, process);
+        if !(missed || again) || !self.zookeeper.disks.iter().any(|disk| disk.forgot) {
+            return;
+        }
+        // Two leaders of one epoch give the same numbers to different transactions: none can be relied on.
+        let is_lost = |is_newer: bool| again || is_newer;
+        let kafkas = is_lost(self.seen.store.is_newer_than(last.0));
+        self.ledger.on_forgotten(if kafkas { Forgotten::Kafkas } else { Forgotten::Others });
+        for partition in 0..self.seen.roster.facts.partitions.len() {
+            if is_lost(self.seen.store.depends_on(partition, last.0)) {
+                self.seen.gate.on_forgotten(partition);
+            }
+        }
+    }
+
+    /// A server's role changed; its history is told before.
+    pub(super) fn on_zk_leading(&mut self, server: usize, role: ZkRole, epoch: u32, at: Instant, process: ProcessId) {
+        let views = self.seen.views(at, process);
+        if matches!(role, ZkRole::Synchronizing | ZkRole::Leading) {
+            self.zookeeper.leadership.on_leading(epoch, views, &mut self.ledger);
+        }
+        if role == ZkRole::Leading {
+            primary_integrity::judge(epoch, self.zookeeper.deliveries.last(server), views, &mut self.ledger);
+        }
+        if matches!(role, ZkRole::Leading | ZkRole::Following) {
+            legal_message::on_serving(&mut self.ledger);
+        }
+    }
+
+    pub(super) fn on_zk_reset(&mut self, server: usize, zxid: Zxid) {
+        self.zookeeper.deliveries.on_reset(server, zxid);
+    }
+
+    /// A server delivers a transaction; the history does not know of it yet.
+    pub(super) fn on_delivery(
+        &mut self,
+        server: usize,
+        zxid: Zxid,
+        tree: Option<u64>,
+        at: Instant,
+        process: ProcessId,
+    ) {
+        let views = self.seen.views(at, process);
+        let delivery = self.zookeeper.deliveries.on_apply(server, zxid, &self.seen.history);
+        local_primary_order::judge(&delivery, views, &mut self.ledger);
+        global_primary_order::judge(&delivery, views, &mut self.ledger);
+        total_order::judge(&delivery, views, &mut self.ledger);
+        let other_alone = self.zookeeper.deliveries.other_alone(server);
+        agreement::judge(&delivery, other_alone, views, &mut self.ledger);
+        if let Some(tree) = tree {
+            self.zookeeper.replicas_equal.judge(zxid, tree, views, &mut self.ledger);
+        }
+    }
+
+    /// A server delivered a transaction that no committed one equals, at least not yet.
+    pub(super) fn on_unequalled(&mut self, txn: &Txn, at: Instant, process: ProcessId) {
+        let views = self.seen.views(at, process);
+        self.zookeeper.integrity.judge(txn, views, &mut self.ledger);
+        if self.seen.history.is_stray(txn.zxid) {
+            let mut misfits = std::mem::take(&mut self.zookeeper.misfits);
+            self.zookeeper.nodes.compare(&txn.body, &mut misfits);
+            version_agreement::judge(txn.zxid, 1, &misfits, views, &mut self.ledger);
+            misfits.clear();
+            self.zookeeper.misfits = misfits;
+        }
+    }
+
+    /// The next transaction is committed. `ended`: its session had ended before.
+    pub(super) fn on_committed(&mut self, txn: &Txn, ended: bool, at: Instant, process: ProcessId) {
+        let views = self.seen.views(at, process);
+        if ended {
+            session_safety::on_ended(txn, views, &mut self.ledger);
+        }
+        if matches!(txn.body, TxnBody::Error { .. } | TxnBody::CreateSession { .. }) {
+            return;
+        }
+        let mut misfits = std::mem::take(&mut self.zookeeper.misfits);
+        let writes = self.zookeeper.nodes.apply(txn, &mut misfits);
+        cas::judge(txn.zxid, writes, &misfits, views, &mut self.ledger);
+        version_agreement::judge(txn.zxid, writes, &misfits, views, &mut self.ledger);
+        misfits.clear();
+        self.zookeeper.misfits = misfits;
+    }
+}

@@ -1,0 +1,30 @@
+//! M-LAG-BOUNDED: no more acknowledged records are missing at the target, and none for longer, than the scenario allows: what is lost
+//! if the source is lost.
+
+use faultline_types::id::ProcessId;
+use faultline_types::time::Instant;
+
+use super::{Lag, MirrorFacts};
+use crate::ledger::{Law, Ledger};
+use crate::words;
+
+pub(crate) const SOURCE: &str = "own: the recovery point objective as a bound on replication lag";
+
+pub(super) fn look(facts: &MirrorFacts, lag: Lag, now: Instant, why: impl FnOnce() -> String, ledger: &mut Ledger) {
+    if facts.most_records.is_none() && facts.longest.is_none() {
+        return;
+    }
+    ledger.judged(Law::LagBounded, 1);
+    let Lag { records, age } = lag;
+    let too_many = facts.most_records.filter(|most| records > *most).map(|most| format!("{most} records"));
+    let too_old = facts.longest.filter(|longest| age > *longest).map(|longest| longest.to_string());
+    if let Some(bound) = too_old.or(too_many) {
+        ledger.breach(Law::LagBounded, None, now, ProcessId(0), || {
+            let what = format!(
+                "the mirror is {records} records behind, the oldest acknowledged {age} ago; allowed are {bound}. {}",
+                why()
+            );
+            (what, format!("looked at {}", words::moment(now, facts.start)))
+        });
+    }
+}

@@ -1,0 +1,410 @@
+//! Laws on mirrors: how what a source acknowledges comes to its copy in another cluster. They look at producers of the source and at the
+//! clients of the flow's workers.
+//!
+//! Records are told apart by their offsets in the source, never by their number at the target: duplicates would hide what is missing
+//! there.
+
+pub(super) mod caught_up;
+pub(super) mod checkpoint_safe;
+mod copies;
+pub(super) mod duplicate_bound;
+pub(super) mod lag_bounded;
+pub(super) mod no_loop;
+pub(super) mod no_loss;
+pub(super) mod order;
+pub(super) mod reread_bound;
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use faultline_types::id::{ClusterId, Group, ProcessId, TopicPartition, ValueId};
+use faultline_types::kafka::config::Acks;
+use faultline_types::observation::{Observation, Observed};
+use faultline_types::time::{Instant, Span};
+
+use self::checkpoint_safe::Checkpoint;
+use self::copies::Copies;
+use self::reread_bound::{Positions, Whose};
+use super::ledger::{Law, LawReport, Ledger, Outcome};
+use super::sight::Sight;
+use super::words;
+
+/// What is known of a flow.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MirrorFacts {
+    /// The partitions that are copied, as the source calls them, ascending.
+    pub partitions: Vec<TopicPartition>,
+    /// Their copies, in the same order.
+    pub copies: Vec<TopicPartition>,
+    /// The cluster that the copies are in, if they keep the names of their topics: then records tell whose they are.
+    pub keeps_names_in: Option<ClusterId>,
+    /// How many acknowledged records may be missing at the target.
+    pub most_records: Option<u64>,
+    /// For how long an acknowledged record may be missing there.
+    pub longest: Option<Span>,
+    /// `offset.lag.max`.
+    pub lag_max: u64,
+    /// For how long a group's position may wait to be translated.
+    pub translated_within: Span,
+    /// How long workers may need to take up their tasks when the faults are over, and to catch up.
+    pub recovery: Span,
+    /// Laws that are known to be broken.
+    pub known_breaches: Vec<Law>,
+    /// When start-up is over; lag counts from then on.
+    pub start: Instant,
+}
+
+/// How far a mirror was behind at a moment.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Lag {
+    /// How many acknowledged records were missing at the target.
+    pub records: u64,
+    /// How long ago the oldest of them was acknowledged.
+    pub age: Span,
+}
+
+/// What a flow came to in numbers.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct MirrorFigures {
+    /// Records that the target has, each counted once.
+    pub copied: u64,
+    /// Records that it was given again.
+    pub duplicates: u64,
+    /// Acknowledged records that it did not have in the end.
+    pub missing: u64,
+    /// The lag once a second, from the end of start-up on.
+    pub lag: Vec<(Instant, Lag)>,
+    /// The source's heartbeats at the target.
+    pub heartbeats: Heartbeats,
+}
+
+/// What comes to the target every second while a mirror lives, whether or not there is anything else to copy.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Heartbeats {
+    /// When one came last; `None` if none ever did.
+    pub last: Option<Instant>,
+    /// The longest time without any, from the end of start-up on: when it began, and how long it was.
+    pub silence: Option<(Instant, Span)>,
+}
+
+impl Heartbeats {
+    /// Ends a silence. `start`: of what is measured.
+    fn end_silence(&mut self, now: Instant, start: Instant) {
+        let Some(since) = self.last.map(|last| last.max(start)).filter(|since| *since < now) else { return };
+        if self.silence.is_none_or(|(_, longest)| now - since > longest) {
+            self.silence = Some((since, now - since));
+        }
+    }
+}
+
+/// Where records stand in the source, which may have one twice if its producer has tried again. Nowhere, if the source has lost them since:
+/// other records have their offsets then.
+type Places = BTreeMap<ValueId, VecDeque<Option<u64>>>;
+
+/// The laws of one flow.
+#[derive(Clone, Debug)]
+pub struct MirrorJudge {
+    facts: MirrorFacts,
+    ledger: Ledger,
+    copies: Vec<Copies>,
+    /// Records that a worker has read and the target has not acknowledged.
+    under_way: BTreeMap<(ProcessId, TopicPartition), Places>,
+    /// The last checkpoint of each group in each partition.
+    checkpoints: BTreeMap<(Group, usize), Checkpoint>,
+    figures: MirrorFigures,
+    progress: Progress,
+    positions: Positions,
+    /// Groups whose positions at the target are the mirror's work.
+    moved: BTreeSet<Group>,
+    /// Which group a consumer in the target cluster is of.
+    readers: BTreeMap<ProcessId, Group>,
+    /// Which groups have begun to read which copies.
+    gone_on: BTreeSet<Whose>,
+    /// When the mirror was last behind by more than a second.
+    behind: Instant,
+    /// Records copied up to the last look, and between the two before.
+    looked: (u64, u64),
+    quiet: Option<Instant>,
+}
+
+/// When something last moved: tells why there is a lag.
+#[derive(Clone, Copy, Debug, Default)]
+struct Progress {
+    read: Option<Instant>,
+    written: Option<Instant>,
+    /// How many tasks the worker runs that told last.
+    tasks: Option<u16>,
+    held_back_until: Option<Instant>,
+}
+
+impl MirrorJudge {
+    /// Of a flow that has not begun.
+    pub fn new(facts: MirrorFacts) -> Self {
+        Self {
+            ledger: Ledger::new(&facts.known_breaches, Sight::all()),
+            copies: vec![Copies::default(); facts.partitions.len()],
+            under_way: BTreeMap::new(),
+            checkpoints: BTreeMap::new(),
+            figures: MirrorFigures::default(),
+            progress: Progress::default(),
+            positions: Positions::default(),
+            moved: BTreeSet::new(),
+            readers: BTreeMap::new(),
+            gone_on: BTreeSet::new(),
+            behind: facts.start,
+            looked: (0, 0),
+            quiet: None,
+            facts,
+        }
+    }
+
+    /// Takes what was observed in the source cluster.
+    pub fn observe_source(&mut self, seen: &Observed) {
+        match &seen.what {
+            Observation::CommitAccepted { group, offsets, .. } => {
+                for (partition, offset) in offsets.iter() {
+                    if let Some(at) = number(&self.facts.partitions, *partition) {
+                        self.positions.committed((group.clone(), at), *offset);
+                    }
+                }
+            }
+            Observation::OffsetsServed { group, offsets, .. } => {
+                for (partition, offset) in offsets.iter() {
+                    if let (Some(at), Some(offset)) = (number(&self.facts.partitions, *partition), offset) {
+                        self.positions.told((group.clone(), at), *offset, seen.at);
+                    }
+                }
+            }
+            &Observation::SendOk { partition, offset: Some(offset), acks: Acks::All, value, .. } => {
+                if let Some(copies) = number(&self.facts.partitions, partition).map(|at| &mut self.copies[at]) {
+                    copies.acknowledged(offset, value, seen.at);
+                }
+            }
+            &Observation::LeaderBegin { partition, leader_epoch, leo } => {
+                let Some(at) = number(&self.facts.partitions, partition) else { return };
+                if self.copies[at].source_ends_at(leader_epoch, leo) {
+                    let copies = self.under_way.iter_mut().filter(|((_, copy), _)| *copy == self.facts.copies[at]);
+                    for offset in copies.flat_map(|(_, records)| records.values_mut()).flatten() {
+                        *offset = offset.filter(|offset| *offset < leo);
+                    }
+                }
+            }
+            &Observation::LogStart { partition, log_start } => {
+                if let Some(copies) = number(&self.facts.partitions, partition).map(|at| &mut self.copies[at]) {
+                    copies.deleted_below(log_start);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Takes what was observed at a consumer in the target cluster.
+    pub fn observe_reader(&mut self, seen: &Observed) {
+        match &seen.what {
+            Observation::Subscribe { group, .. } => {
+                self.readers.insert(seen.process, group.clone());
+            }
+            Observation::Poll { partition, base_offset, .. } => {
+                let Some(at) = number(&self.facts.copies, *partition) else { return };
+                let Some(whose) = self.readers.get(&seen.process).map(|group| (group.clone(), at)) else { return };
+                if self.moved.contains(&whose.0) && self.gone_on.insert(whose.clone()) {
+                    let upstream = self.positions.of(&whose);
+                    let name = (&whose.0, self.facts.partitions[at]);
+                    checkpoint_safe::on_fail_over(
+                        &self.copies[at],
+                        name,
+                        (upstream, *base_offset),
+                        seen,
+                        &mut self.ledger,
+                    );
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Takes what was observed at one of the flow's workers.
+    pub fn observe_worker(&mut self, seen: &Observed) {
+        let worker = seen.process;
+        match &seen.what {
+            Observation::MirrorTasks { tasks, held_back, .. } => {
+                self.progress.tasks = Some(*tasks);
+                self.progress.held_back_until = held_back.map(|span| seen.at + span);
+            }
+            Observation::MirrorBegins { partition, stored } => {
+                if let Some(at) = number(&self.facts.partitions, *partition) {
+                    self.copies[at].begins(worker, stored.map_or(0, |last| last + 1));
+                    self.under_way.remove(&(worker, self.facts.copies[at]));
+                }
+            }
+            Observation::FirstPosition { partition, offset } => {
+                if let Some(at) = number(&self.facts.partitions, *partition) {
+                    self.copies[at].begins_late(*offset);
+                    self.copies[at].begins(worker, *offset);
+                }
+            }
+            Observation::PositionReset { partition, to, .. } => {
+                if let Some(at) = number(&self.facts.partitions, *partition) {
+                    self.copies[at].begins(worker, *to);
+                }
+            }
+            Observation::Poll { partition, base_offset, values, .. } => {
+                let Some(at) = number(&self.facts.partitions, *partition) else { return };
+                self.progress.read = Some(seen.at);
+                let under_way = self.under_way.entry((worker, self.facts.copies[at])).or_default();
+                for (offset, value) in (*base_offset..).zip(values.iter()) {
+                    self.copies[at].read(offset, *value);
+                    under_way.entry(*value).or_default().push_back(Some(offset));
+                }
+            }
+            Observation::MirrorCheckpoint { group, partition, upstream, downstream } => {
+                let Some(at) = number(&self.facts.partitions, *partition) else { return };
+                let new = Checkpoint { upstream: *upstream, downstream: *downstream, at: seen.at };
+                let before = self.checkpoints.insert((group.clone(), at), new);
+                let whose = (group, *partition);
+                checkpoint_safe::on_checkpoint(&self.copies[at], whose, (before, new), seen, &mut self.ledger);
+            }
+            Observation::MirrorGroupSynced { group, refused: false } => {
+                self.moved.insert(group.clone());
+            }
+            Observation::SendOk { partition, .. } if partition.topic.is_copy_of_heartbeats() => {
+                self.figures.heartbeats.end_silence(seen.at, self.facts.start);
+                self.figures.heartbeats.last = Some(seen.at);
+            }
+            Observation::SendOk { partition, value, offset: stands_at, .. } => {
+                let Some(at) = number(&self.facts.copies, *partition) else { return };
+                self.progress.written = Some(seen.at);
+                let Some(records) = self.under_way.get_mut(&(worker, *partition)) else { return };
+                let Some(offsets) = records.get_mut(value) else { return };
+                let Some(offset) = offsets.pop_front() else { return };
+                if offsets.is_empty() {
+                    records.remove(value);
+                }
+                let (name, copies) = (self.facts.partitions[at], &mut self.copies[at]);
+                let Some(offset) = offset else {
+                    stands_at.iter().for_each(|stands_at| copies.grows(*stands_at, seen.at));
+                    return;
+                };
+                if let Some(target) = self.facts.keeps_names_in {
+                    no_loop::on_copy(target, name, *value, seen, &mut self.ledger);
+                }
+                order::on_copy(copies, name, offset, seen, &mut self.ledger);
+                duplicate_bound::on_copy(copies, name, offset, seen, &mut self.ledger);
+                if let Some(stands_at) = stands_at {
+                    copies.stands_at(offset, *stands_at, seen.at);
+                }
+                if copies.copied(worker, offset) {
+                    self.figures.copied += 1;
+                } else {
+                    self.figures.duplicates += 1;
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Measures the lag. To be called about once a second.
+    pub fn look(&mut self, now: Instant) {
+        if now < self.facts.start {
+            return;
+        }
+        let lag = self.lag(now);
+        self.figures.lag.push((now, lag));
+        self.looked = (self.figures.copied, self.figures.copied - self.looked.0);
+        if lag.age > Span::from_secs(1) {
+            self.behind = now;
+            self.positions.excuse_all();
+        } else if now.since(self.behind) > reread_bound::STEADY {
+            let known = (self.copies.as_slice(), &self.checkpoints);
+            self.positions.look(&self.facts, known, self.looked.1, now, &mut self.ledger);
+        }
+        let (progress, start) = (self.progress, self.facts.start);
+        lag_bounded::look(&self.facts, lag, now, || progress.words(now, start), &mut self.ledger);
+    }
+
+    /// Records that a permanent fault affects the source, the target or a worker, so that catching up cannot be required.
+    pub fn on_permanent_fault(&mut self) {
+        self.ledger.set_waiver(Some(super::Permit::PermanentlyDegraded));
+    }
+
+    /// The faults are over.
+    pub fn quiet_begins(&mut self, now: Instant) {
+        self.quiet.get_or_insert(now);
+    }
+
+    /// Whether nothing waits that was acknowledged long enough ago to be at the target.
+    pub fn is_caught_up(&self, now: Instant) -> bool {
+        self.lag(now).age <= caught_up::PATIENCE
+    }
+
+    /// Whether everything that was acknowledged is at the target.
+    pub fn has_everything(&self) -> bool {
+        self.copies.iter().all(|copies| copies.behind().0 == 0)
+    }
+
+    /// When a mirror that has not caught up has broken its promise; `None` before the faults are over.
+    pub fn deadline(&self) -> Option<Instant> {
+        self.quiet.map(|quiet| quiet + self.facts.recovery)
+    }
+
+    /// The first breach.
+    pub fn is_broken(&self) -> bool {
+        self.ledger.first_violation().is_some()
+    }
+
+    /// What the laws on mirrors came to if the run ends now, and the figures. `early`: it broke off, so that nothing can be said of
+    /// what would have come.
+    pub fn finish(mut self, now: Instant, early: bool) -> (Vec<LawReport>, MirrorFigures) {
+        let why = self.progress.words(now, self.facts.start);
+        self.figures.heartbeats.end_silence(now, self.facts.start);
+        self.figures.missing = self.copies.iter().map(|copies| copies.behind().0).sum();
+        for (name, copies) in self.facts.partitions.iter().zip(&self.copies) {
+            no_loss::finish(*name, copies, now, &mut self.ledger);
+        }
+        if early {
+            self.ledger.not_judged(Law::MirrorCaughtUp, "the run had no quiet phase");
+        } else {
+            for ((group, at), last) in &self.checkpoints {
+                let whose = (group, self.facts.partitions[*at]);
+                checkpoint_safe::finish(&self.copies[*at], whose, *last, (now, self.facts.start), &mut self.ledger);
+            }
+            caught_up::finish(self.lag(now), self.quiet, now, &why, &mut self.ledger);
+        }
+        if self.facts.most_records.is_none() && self.facts.longest.is_none() {
+            self.ledger.not_judged(Law::LagBounded, "the scenario gives no bound: `lag` of the mirror");
+        }
+        let is_ours = |report: &LawReport| report.judged > 0 || !matches!(report.outcome, Outcome::NotExercised);
+        (self.ledger.reports().into_iter().filter(is_ours).collect(), self.figures)
+    }
+
+    fn lag(&self, now: Instant) -> Lag {
+        let behind = self.copies.iter().map(Copies::behind);
+        let (records, oldest) = behind.fold((0, now), |(records, oldest), (more, since)| {
+            (records + more, since.map_or(oldest, |since| since.min(oldest)))
+        });
+        Lag { records, age: now - oldest }
+    }
+}
+
+impl Progress {
+    /// What the workers are at.
+    fn words(self, now: Instant, start: Instant) -> String {
+        let Progress { read, written, tasks, held_back_until } = self;
+        let moment = |at| words::moment(at, start);
+        let last = |what: &str, at: Option<Instant>| match at {
+            Some(at) => format!("last {what} at {}", moment(at)),
+            None => format!("never {what}"),
+        };
+        let tasks = match (tasks, held_back_until) {
+            (_, Some(until)) if until > now => {
+                format!("tasks are held back until {} (scheduled.rebalance.max.delay.ms)", moment(until))
+            }
+            (Some(0) | None, _) => "no task runs".to_owned(),
+            (Some(tasks), _) => format!("tasks that run: {tasks}"),
+        };
+        format!("{tasks}; {}, {}", last("read from the source", read), last("written to the target", written))
+    }
+}
+
+fn number(partitions: &[TopicPartition], partition: TopicPartition) -> Option<usize> {
+    partitions.binary_search(&partition).ok()
+}

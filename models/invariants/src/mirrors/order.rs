@@ -1,0 +1,19 @@
+//! M-ORDER: first copies keep the order of the source. After a restart records are copied again, which does not count.
+
+use faultline_types::id::TopicPartition;
+use faultline_types::observation::Observed;
+
+use super::copies::Copies;
+use crate::ledger::{Law, Ledger};
+
+pub(crate) const SOURCE: &str = "own; KIP-382, MirrorSourceTask";
+
+pub(super) fn on_copy(copies: &Copies, name: TopicPartition, offset: u64, seen: &Observed, ledger: &mut Ledger) {
+    ledger.judged(Law::MirrorOrder, 1);
+    if let Some(newest) = copies.newest().filter(|newest| *newest > offset && !copies.has(offset)) {
+        ledger.breach(Law::MirrorOrder, None, seen.at, seen.process, || {
+            let what = format!("record {offset} of {name} came to the target behind record {newest}");
+            (what, format!("the worker goes on from {}", copies.goes_on(seen.process)))
+        });
+    }
+}

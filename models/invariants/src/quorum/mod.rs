@@ -1,0 +1,108 @@
+//! Laws of the metadata quorum of KRaft mode: what Raft promises.
+
+pub(super) mod committed;
+pub(super) mod election;
+mod members;
+
+use faultline_types::id::{BrokerId, ProcessId};
+use faultline_types::kafka::kraft::records::Record;
+use faultline_types::kafka::kraft::voters::{VoterChange, VoterChangeEnd};
+use faultline_types::observation::{Observation, QuorumRole};
+
+use self::committed::Committed;
+use self::election::Elections;
+use self::members::Members;
+use crate::ledger::Ledger;
+use crate::views::Views;
+
+/// What the laws remember of the voters.
+#[derive(Clone, Debug, Default)]
+pub(super) struct QuorumLaws {
+    elections: Elections,
+    committed: Committed,
+    members: Members,
+    /// The first record that nobody has told of yet.
+    next: u64,
+    /// Whether a voter has lost its disk and votes nevertheless. Raft rests on what voters remember.
+    is_forgetful: bool,
+}
+
+impl QuorumLaws {
+    /// A process has lost its disk. A voter of a quorum that never changes votes as one that has never run.
+    pub(super) fn on_disk_lost(&mut self, process: ProcessId, node: Option<BrokerId>) {
+        self.is_forgetful |= self.committed.forget(process) && !self.members.can_change();
+        self.elections.forget(process);
+        node.into_iter().for_each(|node| self.members.on_disk_lost(node));
+    }
+
+    /// A controller heard that these records are committed. One on a new disk hears of old ones, too.
+    pub(super) fn on_committed(&mut self, base_offset: u64, records: &[Record]) {
+        let known = self.next.saturating_sub(base_offset) as usize;
+        self.next = self.next.max(base_offset + records.len() as u64);
+        for record in records.iter().skip(known) {
+            match record {
+                Record::LeaderChange { .. } => self.members.on_epoch(),
+                Record::Voters(voters) => self.members.on_voters(voters),
+                _ => {}
+            }
+        }
+    }
+
+    /// Other records take the place of those from `end` on.
+    pub(super) fn on_forgotten(&mut self, end: u64) {
+        self.next = self.next.min(end);
+    }
+
+    /// An operator's change of the voters has ended.
+    pub(super) fn on_voter_change(&mut self, change: VoterChange, end: VoterChangeEnd) {
+        self.members.on_change(change, end);
+    }
+
+    /// Returns whether the controller `node` currently votes.
+    pub(super) fn is_voter(&self, node: BrokerId) -> bool {
+        self.members.is_voter(node)
+    }
+
+    /// Whether too few voters have their disks for anybody ever to lead again.
+    pub(super) fn is_lost(&self) -> bool {
+        self.members.is_lost()
+    }
+
+    /// If the quorum follows, after the loss of a disk, somebody who lacks what was committed, or two in one epoch: where that one's log ends.
+    pub(super) fn forgets(&self, what: &Observation, voter: ProcessId) -> Option<u64> {
+        let Observation::QuorumRole { role: QuorumRole::Leader, epoch, end, .. } = *what else { return None };
+        let forgets =
+            self.is_forgetful && (self.committed.exceeds(end) || self.elections.is_led_by_another(epoch, voter));
+        forgets.then_some(end)
+    }
+
+    /// Judges what a voter did.
+    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
+        match *what {
+            Observation::QuorumRole { role, epoch, end, .. } => {
+                self.committed.on_end(views.process, end);
+                if role == QuorumRole::Leader {
+                    self.elections.on_leader(epoch, views, ledger);
+                    self.committed.on_leader((epoch, end), views, ledger);
+                }
+            }
+            Observation::QuorumVote { epoch, candidate } => {
+                self.elections.on_vote(epoch, candidate, views, ledger);
+            }
+            Observation::QuorumAppend { base_offset, records, digest, .. } => {
+                self.committed.on_end(views.process, base_offset);
+                self.committed.on_append(views.process, base_offset + u64::from(records), digest);
+            }
+            Observation::MetadataSnapshotLoaded { end, digest, .. } => {
+                self.committed.on_snapshot(views.process, end, digest);
+            }
+            Observation::QuorumTruncate { to, high_watermark, .. } => {
+                self.committed.on_truncate((to, high_watermark), views, ledger);
+            }
+            Observation::QuorumHighWatermark { value, leads, epoch } => {
+                self.committed.on_high_watermark(value, leads.then_some(epoch), views, ledger);
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,122 @@
+//! By when a healed cluster must have recovered: section 9 of the catalogue of invariants.
+
+use faultline_types::time::{Instant, Span};
+
+use crate::facts::Facts;
+
+/// Follows the faults, and computes the bound of recovery from the longest stretch without a moment free of faults.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Deadline {
+    active: u32,
+    began: Instant,
+    longest: Span,
+    quiet: Option<Instant>,
+    /// When the last fault ended that is over.
+    ended: Option<Instant>,
+    /// Start of the last permanent fault.
+    permanent: Option<Instant>,
+}
+
+impl Deadline {
+    pub(crate) fn fault_begins(&mut self, at: Instant) {
+        if self.active == 0 {
+            self.began = at;
+        }
+        self.active += 1;
+    }
+
+    pub(crate) fn fault_ends(&mut self, at: Instant) {
+        if self.active == 1 {
+            self.longest = self.longest.max(at - self.began);
+        }
+        self.active = self.active.saturating_sub(1);
+        self.ended = Some(at);
+    }
+
+    /// Treats the fault that just began as a completed event. Connections to lost peers back off as in the longest outage.
+    pub(crate) fn fault_is_permanent(&mut self, at: Instant) {
+        self.fault_ends(at);
+        self.longest = self.longest.max(LONGEST_RETRANSMISSION);
+        self.permanent = Some(at);
+    }
+
+    /// Returns the time by which sessions have expired and ISRs have shrunk after the last permanent fault.
+    pub(crate) fn detection(&self, facts: &Facts) -> Instant {
+        // Leaders check for lagging followers every `replica.lag.time.max.ms` / 2.
+        let isr = facts.replica_lag.scaled(3, 2);
+        let session = facts.tick * u64::from(facts.sync_limit + 1) + facts.session_timeout;
+        self.permanent.map_or(Instant::ZERO, |at| at + isr.max(session) + SESSION_CREATION)
+    }
+
+    /// Returns whether the quiet phase has lasted long enough for elections and ISR changes, after a permanent fault.
+    pub(crate) fn is_failover_overdue(&self, facts: &Facts, now: Instant) -> bool {
+        self.permanent.is_some() && self.quiet.is_some_and(|quiet| now > quiet + failover(facts))
+    }
+
+    pub(crate) fn quiet_begins(&mut self, at: Instant) {
+        if self.active > 0 {
+            self.longest = self.longest.max(at - self.began);
+        }
+        self.quiet.get_or_insert(at);
+    }
+
+    /// The quiet point.
+    pub(crate) fn quiet(&self) -> Option<Instant> {
+        self.quiet
+    }
+
+    /// Since when no fault has been active, if that is so long ago that the cluster must have recovered.
+    pub(crate) fn calm_since(&self, facts: &Facts, now: Instant) -> Option<Instant> {
+        let since = self.quiet.max(self.ended).unwrap_or(facts.start).max(facts.start);
+        let calm = self.active == 0 || self.quiet.is_some();
+        Some(since).filter(|since| calm && now > *since + bound(facts, self.longest))
+    }
+
+    /// `Tq + B`.
+    pub(crate) fn deadline(&self, facts: &Facts) -> Option<Instant> {
+        Some(self.quiet? + bound(facts, self.longest))
+    }
+}
+
+/// `B = B_link + B_zk + B_session + B_link + B_isr`, plus `B_group` where there are groups, after an outage of `outage`.
+fn bound(facts: &Facts, outage: Span) -> Span {
+    let link = outage.min(LONGEST_RETRANSMISSION) + RECONNECT_BACKOFF;
+    // A member may find its coordinator gone only when its request times out, and the rebalance then waits for everybody.
+    let group = facts.groups.iter().map(|group| group.session_timeout + group.rebalance_timeout).max();
+    link + failover(facts) + link + group.map_or(Span::ZERO, |group| group + JOIN_LAPSE)
+}
+
+/// `B_zk + B_session + B_isr`.
+fn failover(facts: &Facts) -> Span {
+    let zk = ELECTION_SETTLES + LONGEST_NOTIFICATION + facts.tick * u64::from(facts.init_limit);
+    let session = facts.broker_start_up + facts.session_timeout + SESSION_CREATION;
+    let isr = facts.replica_lag + FETCH_BACKOFF + BACKLOG;
+    zk + session + isr
+}
+
+const LONGEST_RETRANSMISSION: Span = Span::from_secs(120); // TCP_RTO_MAX: a stream notices a healed link no later.
+const RECONNECT_BACKOFF: Span = Span::from_secs(1); // reconnect.backoff.max.ms; ZooKeeper clients pause as long.
+const ELECTION_SETTLES: Span = Span::from_ms(200); // finalizeWait.
+const LONGEST_NOTIFICATION: Span = Span::from_secs(60); // maxNotificationInterval.
+const SESSION_CREATION: Span = Span::from_secs(2); // Connection attempts to half-dead servers, registration.
+const FETCH_BACKOFF: Span = Span::from_secs(1); // replica.fetch.backoff.ms.
+const JOIN_LAPSE: Span = Span::from_secs(5); // JOIN_GROUP_TIMEOUT_LAPSE.
+const BACKLOG: Span = Span::from_secs(10); // Replication of what piled up; ours.
+
+#[test]
+fn overlapping_faults_count_as_one_outage() {
+    let facts = crate::tests::history::facts();
+    let at = |s| Instant::ZERO + Span::from_secs(s);
+    let mut deadline = Deadline::default();
+    deadline.fault_begins(at(10));
+    deadline.fault_begins(at(20));
+    deadline.fault_ends(at(30));
+    deadline.fault_ends(at(50));
+    deadline.fault_begins(at(60));
+    deadline.fault_ends(at(61));
+    assert_eq!(deadline.deadline(&facts), None);
+    deadline.quiet_begins(at(61));
+    // 41 + (0.2 + 60 + 20) + (18 + 2) + 41 + (30 + 1 + 10)
+    assert_eq!(deadline.deadline(&facts), Some(at(61) + Span::from_ms(223_200)));
+    assert_eq!(bound(&facts, Span::from_secs(121)), bound(&facts, Span::from_secs(120)));
+}

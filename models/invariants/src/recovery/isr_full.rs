@@ -1,0 +1,51 @@
+//! L-ISR-FULL: every replica of every partition is in the stored ISR. After permanent faults, the ISR consists of
+//! exactly the surviving replicas.
+
+use faultline_types::id::BrokerId;
+use faultline_types::time::Instant;
+
+use crate::views::Views;
+
+pub(crate) const SOURCE: &str = "KAFKA-2729, KAFKA-12686; Vanlightly/kafka-tlaplus";
+
+/// Since when each partition lacks a replica.
+#[derive(Clone, Debug)]
+pub(crate) struct IsrFull {
+    unmet_since: Vec<Option<Instant>>,
+}
+
+impl IsrFull {
+    pub(crate) fn new(partitions: usize) -> Self {
+        Self { unmet_since: vec![Some(Instant::ZERO); partitions] }
+    }
+
+    pub(crate) fn on_partition_state(&mut self, partition: usize, views: Views<'_>) {
+        let is_lost = |id: &BrokerId| views.roster.is_broker_lost(*id);
+        let lost = views.store.replicas(partition).unwrap_or_default().iter().filter(|id| is_lost(id)).count();
+        let wanted = (views.roster.facts.partitions[partition].replication_factor as usize).saturating_sub(lost).max(1);
+        let since = &mut self.unmet_since[partition];
+        match views
+            .store
+            .partition(partition)
+            .is_some_and(|state| state.isr.len() >= wanted && !state.isr.iter().any(is_lost))
+        {
+            true => *since = None,
+            false => *since = since.or(Some(views.at)),
+        }
+    }
+
+    /// Returns the number of partitions that violate the invariant now.
+    pub(crate) fn unmet(&self) -> usize {
+        self.unmet_since.iter().flatten().count()
+    }
+
+    /// What is waited for, since when.
+    pub(crate) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
+        let waiting = self.unmet_since.iter().enumerate();
+        let (since, partition) = waiting.filter_map(|(partition, since)| Some(((*since)?, partition))).min()?;
+        let more = self.unmet() - 1;
+        let name = views.roster.name(partition);
+        let state = views.partition_state(partition);
+        Some((since, format!("{name} (and {more} more) waits for its replicas to join the ISR: {state}")))
+    }
+}

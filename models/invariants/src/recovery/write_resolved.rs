@@ -1,0 +1,31 @@
+//! L-WRITE-RESOLVED: a producer that goes on running answers every record, one way or the other, within the time that it may
+//! block in `send()` and the time that it may spend on delivery.
+
+use crate::ledger::{Law, Ledger};
+use crate::views::Views;
+use crate::views::records::Records;
+
+pub(crate) const SOURCE: &str = "Vanlightly/kafka-tlaplus, EventuallyWriteIsAcceptedOrRejected";
+
+/// Judges the finished history of a partition.
+pub(crate) fn finish(partition: usize, records: &Records, views: Views<'_>, ledger: &mut Ledger) {
+    let patience = views.roster.facts.delivery;
+    for (id, value) in records.sent() {
+        let Some((process, life)) = value.sender else { continue };
+        let lives =
+            views.processes.is_up(process) && views.processes.life(process) == life && !views.roster.is_lost(process);
+        if value.resolved.is_none() && (!lives || views.at - value.sent_at <= patience) {
+            continue;
+        }
+        ledger.judged(Law::WriteResolved, 1);
+        if value.resolved.is_some() {
+            continue;
+        }
+        ledger.breach(Law::WriteResolved, None, views.at, process, || {
+            let name = views.roster.name(partition);
+            let (who, since) = (views.roster.process_name(process), views.moment(value.sent_at));
+            let what = format!("{who} has waited since {since} for the fate of {id} of {name}");
+            (what, views.partition_state(partition))
+        });
+    }
+}

@@ -1,0 +1,84 @@
+//! L-ZK-QUORUM: one ZooKeeper leader serves, every server that should run follows it and serves, and a write has succeeded
+//! since the faults ended.
+
+use faultline_types::observation::ZkRole;
+use faultline_types::time::Instant;
+
+use crate::facts::ProcessKind;
+use crate::views::Views;
+use crate::words;
+
+pub(crate) const SOURCE: &str = "ZOOKEEPER-1653, ZOOKEEPER-2247, ZOOKEEPER-1419";
+
+/// The role of each server.
+#[derive(Clone, Debug)]
+pub(crate) struct ZkQuorum {
+    roles: Vec<(ZkRole, u32)>,
+    /// Since when each server neither leads nor follows the newest leader.
+    unmet_since: Vec<Option<Instant>>,
+    /// Since when a write is waited for.
+    write_since: Option<Instant>,
+}
+
+impl ZkQuorum {
+    pub(crate) fn new(servers: usize) -> Self {
+        Self {
+            roles: vec![(ZkRole::Looking, 0); servers],
+            unmet_since: vec![Some(Instant::ZERO); servers],
+            write_since: None,
+        }
+    }
+
+    /// Whether some server leads and serves.
+    pub(crate) fn is_led(&self) -> bool {
+        self.roles.iter().any(|(role, _)| *role == ZkRole::Leading)
+    }
+
+    /// A server took a role, or went down (`Looking`).
+    pub(crate) fn on_role(&mut self, server: usize, role: ZkRole, epoch: u32, at: Instant) {
+        self.roles[server] = (role, epoch);
+        let leaders = self.roles.iter().filter(|(role, _)| *role == ZkRole::Leading);
+        let newest = leaders.map(|(_, epoch)| *epoch).max();
+        let leading: usize = self.roles.iter().filter(|role| **role == (ZkRole::Leading, newest.unwrap_or(0))).count();
+        for ((role, epoch), since) in self.roles.iter().zip(&mut self.unmet_since) {
+            let serves = matches!(role, ZkRole::Leading | ZkRole::Following) && Some(*epoch) == newest && leading == 1;
+            match serves {
+                true => *since = None,
+                false => *since = since.or(Some(at)),
+            }
+        }
+    }
+
+    pub(crate) fn on_commit(&mut self) {
+        self.write_since = None;
+    }
+
+    pub(crate) fn quiet_begins(&mut self, views: Views<'_>) {
+        let facts = &views.roster.facts;
+        self.write_since = (facts.controller_probe || facts.zookeeper_probe).then_some(views.at);
+    }
+
+    /// What is waited for, since when.
+    pub(crate) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
+        let servers = &views.roster.servers;
+        let waiting = (0..servers.len()).filter(|server| views.roster.wanted(servers[*server].1));
+        let oldest = waiting.filter_map(|server| Some((self.unmet_since[server]?, server))).min();
+        let Some((since, server)) = oldest else {
+            let leads = |server: &usize| self.roles[*server].0 == ZkRole::Leading;
+            let mut leaders = (0..servers.len()).filter(leads).map(|server| servers[server].1);
+            if !views.roster.lost.is_empty() && leaders.all(|leader| views.roster.is_lost(leader)) {
+                return Some((views.at, "no surviving ZooKeeper server is the leader".to_owned()));
+            }
+            let since = self.write_since.filter(|_| !views.roster.are_all_lost(ProcessKind::Session));
+            return since.map(|since| (since, "clients wait for a write to ZooKeeper".to_owned()));
+        };
+        let (sid, process) = servers[server];
+        let (role, epoch) = self.roles[server];
+        let how = if views.processes.is_up(process) { "it is" } else { "it is down, last seen" };
+        let leader = (0..servers.len()).filter(|other| self.roles[*other].0 == ZkRole::Leading);
+        let leaders = words::list(leader.map(|other| format!("{} in epoch {}", servers[other].0, self.roles[other].1)));
+        let role = format!("{role:?}").to_lowercase();
+        let what = format!("server {sid} waits to serve under one leader: {how} {role} in epoch {epoch}");
+        Some((since, format!("{what}; leading: {leaders}")))
+    }
+}

@@ -1,0 +1,19 @@
+//! R-COMMITTED-READ-ONLY: nobody is given a record at or beyond `TrueHW`, by a leader or by a follower.
+
+use crate::ledger::{Law, Ledger};
+use crate::views::Views;
+
+pub(crate) const SOURCE: &str = "KAFKA-14704, KIP-392";
+
+/// Judges a poll that ended before offset `end`.
+pub(crate) fn on_poll(partition: usize, end: u64, views: Views<'_>, ledger: &mut Ledger) {
+    ledger.judged(Law::CommittedReadOnly, 1);
+    let true_hw = views.logs.committed(partition).true_hw();
+    if end <= true_hw {
+        return;
+    }
+    ledger.breach(Law::CommittedReadOnly, views.gate.log(partition, true_hw), views.at, views.process, || {
+        let name = views.roster.name(partition);
+        (format!("a poll of {name} ended before offset {end}, TrueHW is {true_hw}"), views.partition_state(partition))
+    });
+}

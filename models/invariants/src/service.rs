@@ -1,0 +1,255 @@
+//! Service levels: numbers, not promises (section 10 of the catalogue). A scenario may bound them with its expectations.
+
+use faultline_types::time::{Instant, Span};
+
+use crate::facts::Facts;
+use crate::views::store::StoreSummary;
+
+/// What a run came to, from the end of start-up on.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ServiceLevels {
+    /// Partitions, those of the brokers' own topics included.
+    pub partitions: u64,
+    /// Partitions that producers write to.
+    pub written: u64,
+    /// S-DETECT: from the first fault to the first reaction to it; `None` without a fault or a reaction.
+    pub detect: Option<Span>,
+    /// S-FAILOVER-TIME: changes of a partition's leader after which it acknowledged again.
+    pub failovers: u64,
+    /// Changes after which it never did.
+    pub never_recovered: u64,
+    /// From the last acknowledgement before a change to the first after it: median.
+    pub failover_p50: Span,
+    /// 99th percentile.
+    pub failover_p99: Span,
+    /// Maximum.
+    pub failover_max: Span,
+    /// S-UNAVAILABILITY: the longest time in all for which one partition acknowledged nothing for much longer than the
+    /// workload pauses, until the producers stop.
+    pub unavailable_max: Span,
+    /// That of all partitions together.
+    pub unavailable_sum: Span,
+    /// S-REPL-LAG: the oldest record that a follower took, since its leader had appended it.
+    pub replication_lag: Span,
+    /// S-UNDER-REPLICATED: time that partitions spent with an ISR below their replication factor, all together.
+    pub under_replicated: Span,
+    /// With an ISR below `min.insync.replicas`.
+    pub under_min_isr: Span,
+    /// S-STALE-READ: the oldest acknowledged record that a consumer read on to, since its acknowledgement.
+    pub stale_read_max: Span,
+    /// 99th percentile over polls.
+    pub stale_read_p99: Span,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Partition {
+    /// Whether producers write to it. Silence of a topic of the brokers' own says nothing.
+    written: bool,
+    /// The last acknowledgement.
+    acknowledged: Option<Instant>,
+    unavailable: Span,
+    /// The last acknowledgement before a change of the leader, until there is another by the new one.
+    changed: Option<Instant>,
+    /// The new leader has begun.
+    acting: bool,
+}
+
+/// Measures them.
+#[derive(Clone, Debug)]
+pub(super) struct Service {
+    start: Instant,
+    /// A longer pause between acknowledgements is unavailability.
+    patience: Span,
+    partitions: Vec<Partition>,
+    /// Since when anybody sends.
+    begun: Option<Instant>,
+    /// Since when nobody sends any more.
+    stopped: Option<Instant>,
+    failovers: Vec<Span>,
+    first_fault: Option<Instant>,
+    detect: Option<Span>,
+    replication_lag: Span,
+    /// Partitions below their replication factor and below `min.insync.replicas`, since this moment.
+    counted: (u64, u64, Instant),
+    under_replicated: Span,
+    under_min_isr: Span,
+}
+
+impl Service {
+    /// Measures from the end of the start-up on.
+    pub(super) fn new(facts: &Facts) -> Self {
+        let start = facts.start;
+        let partitions = facts.partitions.iter().map(|facts| !facts.partition.topic.is_internal());
+        Self {
+            start,
+            patience: facts.produce_interval.map_or(Span::MAX, |interval| interval * INTERVALS),
+            partitions: partitions.map(|written| Partition { written, ..Partition::default() }).collect(),
+            begun: None,
+            stopped: None,
+            failovers: Vec::new(),
+            first_fault: None,
+            detect: None,
+            replication_lag: Span::ZERO,
+            counted: (0, 0, start),
+            under_replicated: Span::ZERO,
+            under_min_isr: Span::ZERO,
+        }
+    }
+
+    /// A producer sends: before the first does, silence is no outage.
+    pub(super) fn on_send(&mut self, at: Instant) {
+        self.begun.get_or_insert(at);
+    }
+
+    /// A partition acknowledged a record.
+    pub(super) fn on_ack(&mut self, partition: usize, at: Instant) {
+        let silence = self.silence(&self.partitions[partition], at);
+        let partition = &mut self.partitions[partition];
+        partition.acknowledged = Some(at);
+        if at < self.start {
+            return;
+        }
+        partition.unavailable += silence;
+        if partition.acting
+            && let Some(before) = partition.changed.take()
+        {
+            self.failovers.push(at - before);
+        }
+    }
+
+    /// Nobody sends any more: from now on silence is no outage.
+    pub(super) fn producers_stop(&mut self, at: Instant) {
+        self.stopped.get_or_insert(at);
+    }
+
+    /// For how long a partition has now kept its producers waiting; zero if that is no longer than the workload pauses.
+    fn silence(&self, partition: &Partition, now: Instant) -> Span {
+        let Some(begun) = self.begun else { return Span::ZERO };
+        let until = self.stopped.map_or(now, |stopped| stopped.min(now));
+        let gap = until.since(partition.acknowledged.unwrap_or(begun).max(self.start));
+        if partition.written && gap > self.patience { gap } else { Span::ZERO }
+    }
+
+    /// The stored leader of a partition changed.
+    pub(super) fn on_leader_change(&mut self, partition: usize, at: Instant) {
+        if at >= self.start {
+            let partition = &mut self.partitions[partition];
+            partition.changed = partition.changed.or(partition.acknowledged);
+            partition.acting = false;
+        }
+    }
+
+    /// A leader began.
+    pub(super) fn on_leader_begin(&mut self, partition: usize) {
+        self.partitions[partition].acting = true;
+    }
+
+    /// A follower took a record that its leader had appended at `appended`.
+    pub(super) fn on_replicated(&mut self, appended: Instant, at: Instant) {
+        if appended >= self.start {
+            self.replication_lag = self.replication_lag.max(at - appended);
+        }
+    }
+
+    /// A fault begins.
+    pub(super) fn on_fault(&mut self, at: Instant) {
+        self.first_fault.get_or_insert(at);
+    }
+
+    /// Somebody reacts to something: a session is let go, an ISR shrinks, a leader or a server steps down.
+    pub(super) fn on_reaction(&mut self, at: Instant) {
+        if let Some(first) = self.first_fault {
+            self.detect.get_or_insert(at - first);
+        }
+    }
+
+    /// The store says something else of a partition.
+    pub(super) fn on_store(&mut self, store: &StoreSummary, at: Instant) {
+        self.count_to(at);
+        (self.counted.0, self.counted.1) = (store.under_replicated, store.under_min_isr);
+    }
+
+    /// What it has come to by `now`; stale reads are measured by J-REALTIME-LAG.
+    pub(super) fn levels(&self, now: Instant, (stale_read_max, stale_read_p99): (Span, Span)) -> ServiceLevels {
+        let mut counted = self.clone();
+        counted.count_to(now);
+        counted.failovers.sort_unstable();
+        let rank = |percent: usize| counted.failovers.get((counted.failovers.len() * percent).div_ceil(100).max(1) - 1);
+        let unavailable = |partition: &Partition| partition.unavailable + self.silence(partition, now);
+        // Where the leader changed just before the end, nothing was due yet.
+        let is_lost = |partition: &&Partition| partition.changed.is_some() && self.silence(partition, now) > Span::ZERO;
+        ServiceLevels {
+            partitions: self.partitions.len() as u64,
+            written: self.partitions.iter().filter(|partition| partition.written).count() as u64,
+            detect: self.detect,
+            failovers: self.failovers.len() as u64,
+            never_recovered: self.partitions.iter().filter(is_lost).count() as u64,
+            failover_p50: rank(50).copied().unwrap_or(Span::ZERO),
+            failover_p99: rank(99).copied().unwrap_or(Span::ZERO),
+            failover_max: rank(100).copied().unwrap_or(Span::ZERO),
+            unavailable_max: self.partitions.iter().map(unavailable).max().unwrap_or(Span::ZERO),
+            unavailable_sum: self.partitions.iter().map(unavailable).fold(Span::ZERO, |sum, it| sum + it),
+            replication_lag: self.replication_lag,
+            under_replicated: counted.under_replicated,
+            under_min_isr: counted.under_min_isr,
+            stale_read_max,
+            stale_read_p99,
+        }
+    }
+
+    fn count_to(&mut self, at: Instant) {
+        let (under_replicated, under_min_isr, since) = self.counted;
+        let passed = at.since(since);
+        self.under_replicated += passed * under_replicated;
+        self.under_min_isr += passed * under_min_isr;
+        self.counted.2 = since.max(at);
+    }
+}
+
+const INTERVALS: u64 = 3; // As for L-PRODUCE: one send may meet a leader change, and a batch may linger.
+
+#[test]
+fn figures_are_those_of_the_moment() {
+    use faultline_types::id::{Topic, TopicPartition};
+
+    let at = |s| Instant::ZERO + Span::from_secs(s);
+    let facts = super::tests::history::facts();
+    let written = |partition| super::PartitionFacts { partition, replication_factor: 3 };
+    let topic = |topic| TopicPartition { topic, partition: 0 };
+    let partitions = [Topic(0), Topic(1), Topic::CONSUMER_OFFSETS].map(topic).map(written);
+    let interval = Some(Span::from_secs(1));
+    let facts = Facts { partitions: partitions.into(), start: at(10), produce_interval: interval, ..facts };
+    let mut service = Service::new(&facts);
+    assert_eq!(service.levels(at(20), (Span::ZERO, Span::ZERO)).unavailable_sum, Span::ZERO, "nobody has written yet");
+    service.on_send(at(9));
+    [9, 11, 13].iter().for_each(|s| service.on_ack(0, at(*s)));
+    service.on_reaction(at(13));
+    service.on_fault(at(14));
+    service.on_reaction(at(16));
+    service.on_reaction(at(17));
+    service.on_leader_change(0, at(17));
+    service.on_ack(0, at(18)); // By the old leader still.
+    service.on_leader_begin(0);
+    service.on_ack(0, at(23));
+    service.on_replicated(at(9), at(30));
+    service.on_replicated(at(20), at(22));
+    let store = StoreSummary { under_replicated: 2, under_min_isr: 1, ..StoreSummary::default() };
+    service.on_store(&store, at(20));
+    service.on_store(&StoreSummary::default(), at(24));
+    let seconds = |span: Span| span.as_ms() / 1_000;
+    let levels = service.levels(at(25), (Span::ZERO, Span::ZERO));
+    assert_eq!(levels.detect.map(seconds), Some(2));
+    assert_eq!((levels.failovers, levels.never_recovered, seconds(levels.failover_p50)), (1, 0, 10));
+    // Partition 0 paused from 13 to 18 and to 23, partition 1 never acknowledged.
+    assert_eq!((seconds(levels.unavailable_max), seconds(levels.unavailable_sum)), (15, 25));
+    assert_eq!((seconds(levels.under_replicated), seconds(levels.under_min_isr)), (8, 4));
+    assert_eq!(seconds(levels.replication_lag), 2);
+
+    // From 25 on nobody waits for anything.
+    service.producers_stop(at(25));
+    service.on_ack(0, at(60));
+    service.on_leader_change(0, at(61));
+    let levels = service.levels(at(90), (Span::ZERO, Span::ZERO));
+    assert_eq!((seconds(levels.unavailable_max), seconds(levels.unavailable_sum)), (15, 25));
+    assert_eq!(levels.never_recovered, 0);
+}

@@ -1,0 +1,254 @@
+//! Histories of clients.
+
+use faultline_types::id::{BrokerId, ValueId};
+use faultline_types::kafka::protocol::ErrorCode;
+use faultline_types::observation::Observation;
+
+use crate::tests::history::{History, P, facts};
+use crate::tests::{Law, Planted};
+use crate::{Facts, Sight};
+
+fn answer(h: &mut History, broker: u16, leader_epoch: i32, offset: u64) {
+    h.broker(broker, Observation::EndOffsetAnswer { partition: P, leader_epoch, offset });
+}
+
+fn log_start(h: &mut History, log_start: u64) {
+    h.broker(2, Observation::LogStart { partition: P, log_start });
+}
+
+fn fail(h: &mut History, value: u64) {
+    let error = ErrorCode::MessageTooLarge;
+    h.see(6, Observation::SendFail { partition: P, value: ValueId(value), error });
+}
+
+fn give_up(h: &mut History, value: u64) {
+    let error = ErrorCode::RequestTimedOut;
+    h.see(6, Observation::SendUnknown { partition: P, value: ValueId(value), error });
+}
+
+pub(super) const STORIES: &[Planted] = &[
+    // What retention deleted is not lost; what stands behind the log's start is.
+    (
+        Law::LostWrite,
+        |h| {
+            h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
+            log_start(h, 1);
+            h.poll(2, &[3]);
+        },
+        |h| {
+            h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
+            log_start(h, 2);
+            h.poll(2, &[3]);
+        },
+    ),
+    // A reader that was to begin at the end owes nothing of what lies before; with it there is one that owes all.
+    (
+        Law::LostWrite,
+        |h| {
+            h.see(6, Observation::Assign { partitions: [P].into() });
+            h.see(7, Observation::Assign { partitions: [P].into() });
+            h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
+            h.see(6, Observation::FirstPosition { partition: P, offset: 0 });
+            h.see(7, Observation::FirstPosition { partition: P, offset: 2 });
+            h.poll(2, &[3]);
+        },
+        |h| {
+            h.see(7, Observation::Assign { partitions: [P].into() });
+            h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
+            h.see(7, Observation::FirstPosition { partition: P, offset: 2 });
+            h.poll(2, &[3]);
+        },
+    ),
+    // Overtaken by retention, the reader goes on at the end, as it was told to.
+    (
+        Law::Unseen,
+        |h| {
+            h.see(7, Observation::Assign { partitions: [P].into() });
+            h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
+            h.see(7, Observation::PositionReset { partition: P, from: 0, to: 3 });
+            h.end_offset(3);
+        },
+        |h| {
+            h.see(7, Observation::Assign { partitions: [P].into() });
+            h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
+            log_start(h, 1);
+            h.see(7, Observation::PositionReset { partition: P, from: 0, to: 3 });
+            h.end_offset(3);
+        },
+    ),
+    (
+        Law::PollSkip,
+        |h| {
+            h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
+            h.poll(0, &[1]);
+            h.poll(1, &[2]);
+            h.poll(2, &[3]);
+            h.write(&[1, 2, 3], 3, 0, &[4, 5]);
+            h.see(6, Observation::Assign { partitions: [P].into() });
+            (0..5).for_each(|offset| h.see(6, poll(offset, offset + 1)));
+            h.poll(4, &[5]);
+        },
+        // Told to go on elsewhere.
+        |h| {
+            h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
+            h.poll(0, &[1, 2, 3]);
+            h.write(&[1, 2, 3], 3, 0, &[4, 5]);
+            h.see(6, Observation::Assign { partitions: [P].into() });
+            (0..5).for_each(|offset| h.see(6, poll(offset, offset + 1)));
+            h.see(7, Observation::PositionReset { partition: P, from: 3, to: 4 });
+            h.poll(4, &[5]);
+        },
+    ),
+    (
+        Law::NonmonotonicPoll,
+        |h| {
+            h.write(&[1, 2, 3], 0, 0, &[1, 2]);
+            h.poll(0, &[1, 2]);
+            h.poll(1, &[2]);
+        },
+        |h| {
+            h.write(&[1, 2, 3], 0, 0, &[1, 2]);
+            h.poll(0, &[1, 2]);
+            h.see(7, Observation::Assign { partitions: [P].into() });
+            h.poll(0, &[1, 2]);
+        },
+    ),
+    (
+        Law::NonmonotonicSend,
+        |h| {
+            h.send(1);
+            h.send(2);
+            h.write(&[1, 2, 3], 0, 0, &[2, 1]);
+        },
+        // Acknowledged in another order than they stand in.
+        |h| {
+            h.send(1);
+            h.send(2);
+            (1..=3).for_each(|broker| h.append(broker, 0, 0, &[1, 2]));
+            h.high_watermark(&[1], 0, 2);
+            h.ok(2, Some(1));
+            h.ok(1, Some(0));
+        },
+    ),
+    (
+        Law::AbortedRead,
+        |h| {
+            h.write(&[1, 2, 3], 0, 0, &[1]);
+            h.poll(0, &[1]);
+            fail(h, 1);
+        },
+        // Unknown is not failed.
+        |h| {
+            h.write(&[1, 2, 3], 0, 0, &[1]);
+            h.poll(0, &[1]);
+            give_up(h, 1);
+        },
+    ),
+    (
+        Law::AbortedRead,
+        |h| {
+            h.send(1);
+            fail(h, 1);
+            (1..=3).for_each(|broker| h.append(broker, 0, 0, &[1]));
+            h.high_watermark(&[1], 0, 1);
+            h.poll(0, &[1]);
+        },
+        |h| {
+            h.send(1);
+            fail(h, 1);
+            h.write(&[1, 2, 3], 0, 0, &[2]);
+            h.poll(0, &[2]);
+        },
+    ),
+    (
+        Law::AckStable,
+        |h| {
+            h.send(1);
+            h.ok(1, Some(0));
+        },
+        // Not committed yet, but in its leader's log.
+        |h| {
+            h.write(&[1, 2, 3], 0, 0, &[1]);
+            h.poll(0, &[1]);
+        },
+    ),
+    (
+        Law::RealtimeOrder,
+        |h| {
+            h.write(&[1, 2, 3], 0, 0, &[7, 8]);
+            h.send(9);
+            h.ok(9, Some(1));
+        },
+        // Sent before the other was acknowledged.
+        |h| {
+            h.send(1);
+            h.send(2);
+            (1..=3).for_each(|broker| h.append(broker, 0, 0, &[1, 2]));
+            h.high_watermark(&[1], 0, 2);
+            h.ok(2, Some(1));
+            h.ok(1, Some(0));
+        },
+    ),
+    (
+        Law::WriteResolved,
+        |h| {
+            h.send(1);
+            h.pass(181);
+        },
+        |h| {
+            h.send(1);
+            give_up(h, 1);
+            h.pass(179);
+            h.send(2);
+            h.pass(180);
+        },
+    ),
+    (
+        Law::OffsetRegress,
+        |h| {
+            h.write(&[1, 2, 3], 0, 0, &[1, 2]);
+            answer(h, 1, 0, 1);
+        },
+        // A deposed leader cannot know better.
+        |h| {
+            h.write(&[1, 2, 3], 0, 0, &[1]);
+            h.state(Some(2), 1, &[2, 3]);
+            h.begin(2, 1);
+            h.write(&[2, 3], 1, 1, &[2]);
+            answer(h, 1, 0, 1);
+            answer(h, 2, 1, 2);
+        },
+    ),
+];
+
+fn poll(offset: u64, value: u64) -> Observation {
+    let values = [ValueId(value)].into();
+    Observation::Poll { partition: P, base_offset: offset, values, replica: BrokerId(1) }
+}
+
+#[test]
+fn what_nobody_saw_is_not_told() {
+    let told = |sight: Sight| {
+        let mut h = History::started(Facts { sight, ..facts() });
+        h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
+        h.poll(0, &[1]);
+        if sight.contains(Sight::PROCESSES) {
+            h.down(3, false);
+        }
+        h.poll(0, &[2]);
+        h.judge.first_violation().expect("an offset stands for two values").state.clone()
+    };
+    let stored = "stored leader 1 epoch 0 isr [1, 2, 3]";
+    let unknown = "how far its replicas are is not known";
+    let some = Sight::CLIENTS | Sight::TRANSACTIONS;
+    for (sight, expected) in [
+        (some, format!("{stored}, {unknown}")),
+        (some | Sight::PROCESSES, format!("{stored}, broker 3 down, {unknown}")),
+        (
+            Sight::all(),
+            format!("TrueHW 3, {stored}, broker 1 leo 3 hw 3, broker 2 leo 3 hw 3, broker 3 down leo 3 hw 3"),
+        ),
+    ] {
+        assert_eq!(told(sight), expected);
+    }
+}

@@ -1,0 +1,407 @@
+//! Planted histories of a mirror: each law breaks on one, and holds on the nearest that is right.
+
+use std::sync::Arc;
+
+use faultline_types::id::{BrokerId, ClusterId, Group, MemberId, ProcessId, Topic, TopicPartition, ValueId};
+use faultline_types::kafka::config::Acks;
+use faultline_types::observation::{Observation, Observed};
+use faultline_types::time::{Instant, Span};
+
+use crate::{Law, MirrorFacts, MirrorFigures, MirrorJudge, Outcome};
+
+const FROM: TopicPartition = TopicPartition { topic: Topic(0), partition: 0 };
+const PRODUCER: ProcessId = ProcessId(7);
+const WORKER: ProcessId = ProcessId(9);
+const READER: ProcessId = ProcessId(11);
+
+/// The laws that this file breaks.
+pub(super) const PLANTED: &[Law] = &[
+    Law::LagBounded,
+    Law::MirrorNoLoss,
+    Law::MirrorOrder,
+    Law::MirrorDuplicateBound,
+    Law::MirrorNoLoop,
+    Law::MirrorCaughtUp,
+    Law::CheckpointSafe,
+    Law::CheckpointInLog,
+    Law::CheckpointMonotonic,
+    Law::RereadBound,
+];
+
+struct Mirror {
+    judge: MirrorJudge,
+    now: Instant,
+    /// Where the next copy stands.
+    end: u64,
+}
+
+impl Mirror {
+    fn new() -> Self {
+        Self::keeping_names(None)
+    }
+
+    fn keeping_names(keeps_names_in: Option<ClusterId>) -> Self {
+        let facts = MirrorFacts {
+            partitions: vec![FROM],
+            copies: vec![copy()],
+            keeps_names_in,
+            most_records: Some(10),
+            longest: Some(Span::from_secs(30)),
+            lag_max: 2,
+            translated_within: Span::from_secs(5),
+            recovery: Span::from_secs(300),
+            known_breaches: Vec::new(),
+            start: Instant::ZERO,
+        };
+        let mut mirror = Self { judge: MirrorJudge::new(facts), now: Instant::ZERO + Span::from_secs(1), end: 0 };
+        mirror.begins(None);
+        mirror
+    }
+
+    fn seen(&self, process: ProcessId, what: Observation) -> Observed {
+        Observed { at: self.now, process, incarnation: 1, what }
+    }
+
+    fn pass(&mut self, seconds: u64) {
+        for _ in 0..seconds {
+            self.now += Span::from_secs(1);
+            self.judge.look(self.now);
+        }
+    }
+
+    /// The source acknowledges records at these offsets.
+    fn acknowledged(&mut self, offsets: std::ops::Range<u64>) {
+        for offset in offsets {
+            let seen = self.seen(PRODUCER, ok(FROM, offset, offset));
+            self.judge.observe_source(&seen);
+        }
+    }
+
+    fn begins(&mut self, stored: Option<u64>) {
+        let seen = self.seen(WORKER, Observation::MirrorBegins { partition: FROM, stored });
+        self.judge.observe_worker(&seen);
+    }
+
+    /// The worker reads a run of records, and the target acknowledges these of them, in this order.
+    fn copies(&mut self, read: std::ops::Range<u64>, written: &[u64]) {
+        let values: Arc<[ValueId]> = read.clone().map(value).collect();
+        let poll = Observation::Poll { partition: FROM, base_offset: read.start, values, replica: BrokerId(1) };
+        let seen = self.seen(WORKER, poll);
+        self.judge.observe_worker(&seen);
+        for offset in written {
+            let seen = self.seen(WORKER, ok(copy(), *offset, self.end));
+            self.judge.observe_worker(&seen);
+            self.end += 1;
+        }
+    }
+
+    /// A coordinator tells where a group is at the source.
+    fn tells(&mut self, upstream: u64) {
+        let what = Observation::OffsetsServed {
+            partition: FROM,
+            leader_epoch: 0,
+            group: Group("orders".into()),
+            offsets: [(FROM, Some(upstream))].into(),
+        };
+        let seen = self.seen(PRODUCER, what);
+        self.judge.observe_source(&seen);
+    }
+
+    /// A group has read the source up to there.
+    fn commits(&mut self, upstream: u64) {
+        let what = Observation::CommitAccepted {
+            partition: FROM,
+            leader_epoch: 0,
+            base_offset: 0,
+            group: Group("orders".into()),
+            member: MemberId(1),
+            generation: 1,
+            offsets: [(FROM, upstream)].into(),
+        };
+        let seen = self.seen(PRODUCER, what);
+        self.judge.observe_source(&seen);
+    }
+
+    /// A group that has read the source up to `upstream` would go on at `downstream`.
+    fn checkpoint(&mut self, upstream: u64, downstream: u64) {
+        let what =
+            Observation::MirrorCheckpoint { group: Group("orders".into()), partition: FROM, upstream, downstream };
+        let seen = self.seen(WORKER, what);
+        self.judge.observe_worker(&seen);
+    }
+
+    /// The mirror moves the group at the target, and a consumer there begins to read the copy.
+    fn fails_over(&mut self, downstream: u64) {
+        let group = Group("orders".into());
+        let synced = self.seen(WORKER, Observation::MirrorGroupSynced { group: group.clone(), refused: false });
+        self.judge.observe_worker(&synced);
+        let subscribe = self.seen(READER, Observation::Subscribe { group, topics: [copy().topic].into() });
+        self.judge.observe_reader(&subscribe);
+        let values = [value(0)].into();
+        let poll = Observation::Poll { partition: copy(), base_offset: downstream, values, replica: BrokerId(1) };
+        let seen = self.seen(READER, poll);
+        self.judge.observe_reader(&seen);
+    }
+
+    /// What was broken, and the figures.
+    fn finish(mut self, early: bool) -> (Vec<Law>, MirrorFigures) {
+        self.judge.quiet_begins(self.now);
+        let (reports, figures) = self.judge.finish(self.now, early);
+        let broken = reports.iter().filter(|report| matches!(report.outcome, Outcome::Broken(_)));
+        (broken.map(|report| report.law).collect(), figures)
+    }
+}
+
+fn copy() -> TopicPartition {
+    TopicPartition { topic: FROM.topic.mirrored_from(ClusterId(0)).unwrap(), ..FROM }
+}
+
+fn value(offset: u64) -> ValueId {
+    ValueId(1_000 + offset)
+}
+
+fn ok(partition: TopicPartition, record: u64, offset: u64) -> Observation {
+    let latency = Span::from_ms(3);
+    Observation::SendOk { partition, value: value(record), offset: Some(offset), acks: Acks::All, latency }
+}
+
+#[test]
+fn a_mirror_that_copies_everything_in_order_breaks_nothing() {
+    let mut mirror = Mirror::new();
+    mirror.acknowledged(0..5);
+    mirror.copies(0..5, &[0, 1, 2, 3, 4]);
+    mirror.pass(40);
+    // The worker dies; the position was stored at 2, so 3 and 4 come again.
+    mirror.begins(Some(2));
+    mirror.acknowledged(5..7);
+    mirror.copies(3..7, &[3, 4, 5, 6]);
+    mirror.pass(1);
+    let (broken, figures) = mirror.finish(false);
+    assert_eq!(broken, []);
+    assert_eq!((figures.copied, figures.duplicates, figures.missing, figures.lag.len()), (7, 2, 0, 41));
+}
+
+#[test]
+fn a_record_that_is_left_out_is_lost_and_one_that_comes_late_is_out_of_order() {
+    let mut mirror = Mirror::new();
+    mirror.acknowledged(0..4);
+    mirror.copies(0..4, &[0, 2, 3]);
+    assert_eq!(mirror.finish(true).0, [Law::MirrorNoLoss]);
+
+    let mut mirror = Mirror::new();
+    mirror.acknowledged(0..4);
+    mirror.copies(0..4, &[0, 2, 1, 3]);
+    assert_eq!(mirror.finish(false).0, [Law::MirrorOrder]);
+}
+
+#[test]
+fn what_the_source_itself_has_lost_or_deleted_is_not_asked_for() {
+    let mut mirror = Mirror::new();
+    mirror.acknowledged(0..6);
+    let start = mirror.seen(PRODUCER, Observation::LogStart { partition: FROM, log_start: 2 });
+    mirror.judge.observe_source(&start);
+    // Where record 3 was acknowledged stands another one.
+    let other = mirror.seen(PRODUCER, ok(FROM, 99, 3));
+    mirror.judge.observe_source(&other);
+    mirror.copies(2..6, &[2, 3, 4, 5]);
+    assert_eq!(mirror.finish(false), (vec![], MirrorFigures { copied: 4, ..MirrorFigures::default() }));
+}
+
+#[test]
+fn a_worker_that_copies_what_it_knows_to_be_there_breaks_the_bound_on_duplicates() {
+    let mut mirror = Mirror::new();
+    mirror.acknowledged(0..5);
+    mirror.copies(0..5, &[0, 1, 2, 3, 4]);
+    mirror.begins(Some(4));
+    mirror.copies(3..5, &[3, 4]);
+    assert_eq!(mirror.finish(false).0, [Law::MirrorDuplicateBound]);
+}
+
+#[test]
+fn lag_is_bounded_in_records_and_in_time() {
+    let mut many = Mirror::new();
+    many.acknowledged(0..11);
+    many.pass(1);
+    assert!(many.judge.is_broken());
+    let mut few = Mirror::new();
+    few.acknowledged(0..10);
+    few.pass(30);
+    assert!(!few.judge.is_broken(), "ten records for thirty seconds are allowed");
+    few.pass(1);
+    assert!(few.judge.is_broken());
+    assert_eq!(few.finish(true).0, [Law::LagBounded]);
+}
+
+#[test]
+fn a_mirror_catches_up_when_the_faults_are_over() {
+    let mut mirror = Mirror::new();
+    mirror.acknowledged(0..2);
+    mirror.pass(6);
+    assert!(!mirror.judge.is_caught_up(mirror.now) && !mirror.judge.has_everything());
+    let late = Mirror { judge: mirror.judge.clone(), ..mirror };
+    assert_eq!(late.finish(false).0, [Law::MirrorCaughtUp]);
+    mirror.copies(0..2, &[0, 1]);
+    assert!(mirror.judge.is_caught_up(mirror.now) && mirror.judge.has_everything());
+    assert_eq!(mirror.finish(false).0, []);
+}
+
+/// What a checkpoint breaks if its group stays where it is, after a hundred records were copied and the mirror has been well for a while.
+fn broken_by(checkpoints: &[(u64, u64)]) -> Vec<Law> {
+    let mut mirror = Mirror::new();
+    mirror.acknowledged(0..100);
+    mirror.copies(0..100, &(0..100).collect::<Vec<_>>());
+    mirror.pass(25);
+    for (upstream, downstream) in checkpoints {
+        mirror.commits(*upstream);
+        mirror.checkpoint(*upstream, *downstream);
+    }
+    mirror.pass(1);
+    mirror.tells(checkpoints[checkpoints.len() - 1].0);
+    mirror.pass(7);
+    mirror.finish(false).0
+}
+
+#[test]
+fn a_checkpoint_passes_nothing_by_lies_in_the_copy_and_goes_back_only_with_its_group() {
+    assert_eq!(broken_by(&[(90, 88), (95, 95), (100, 100)]), []);
+    assert_eq!(broken_by(&[(90, 91)]), [Law::CheckpointSafe], "record 90 is passed by");
+    assert_eq!(broken_by(&[(101, 101)]), [Law::CheckpointInLog]);
+    assert_eq!(broken_by(&[(95, 95), (96, 94)]), [Law::CheckpointMonotonic]);
+    assert_eq!(broken_by(&[(95, 95), (90, 90)]), [], "the group went back itself");
+}
+
+#[test]
+fn a_checkpoint_lets_little_be_read_again() {
+    // At the end of the copy twice `offset.lag.max`, and four times the distance from there.
+    assert_eq!([broken_by(&[(100, 96)]), broken_by(&[(98, 86)])], [vec![], vec![]]);
+    assert_eq!([broken_by(&[(100, 95)]), broken_by(&[(98, 85)])], [vec![Law::RereadBound], vec![Law::RereadBound]]);
+}
+
+#[test]
+fn a_mirror_translates_the_position_that_it_is_told() {
+    let broken = |told: u64| {
+        let mut mirror = Mirror::new();
+        mirror.acknowledged(0..100);
+        mirror.copies(0..100, &(0..100).collect::<Vec<_>>());
+        mirror.commits(50);
+        mirror.checkpoint(50, 50);
+        mirror.pass(25);
+        mirror.commits(100);
+        for _ in 0..4 {
+            mirror.pass(3);
+            mirror.tells(told);
+        }
+        mirror.finish(false).0
+    };
+    assert_eq!(broken(50), [], "by a coordinator that has been replaced without knowing it");
+    assert_eq!(broken(100), [Law::RereadBound]);
+}
+
+#[test]
+fn a_group_that_fails_over_while_a_restarted_mirror_copies_again_passes_records_by() {
+    let broken = |again: u64| {
+        let mut mirror = Mirror::new();
+        mirror.acknowledged(0..100);
+        mirror.copies(0..100, &(0..100).collect::<Vec<_>>());
+        mirror.commits(60);
+        // A restarted worker copies from 40 on, and moves the group to where the second copy of its next record stands.
+        mirror.begins(Some(39));
+        mirror.copies(40..again, &(40..again).collect::<Vec<_>>());
+        mirror.fails_over(120);
+        mirror.finish(true).0
+    };
+    assert_eq!([broken(70), broken(100)], [vec![Law::CheckpointSafe], vec![]]);
+}
+
+#[test]
+fn a_mirror_that_begins_at_the_end_leaves_nothing_out() {
+    let mut mirror = Mirror::new();
+    mirror.acknowledged(0..5);
+    let first = mirror.seen(WORKER, Observation::FirstPosition { partition: FROM, offset: 5 });
+    mirror.judge.observe_worker(&first);
+    mirror.acknowledged(5..8);
+    mirror.copies(5..8, &[5, 6, 7]);
+    let (broken, figures) = mirror.finish(false);
+    assert_eq!((broken, figures.copied, figures.missing), (vec![], 3, 0));
+}
+
+#[test]
+fn a_checkpoint_may_go_back_when_the_target_has_lost_copies() {
+    let broken = |loses: bool| {
+        let mut mirror = Mirror::new();
+        mirror.acknowledged(0..10);
+        mirror.copies(0..10, &(0..10).collect::<Vec<_>>());
+        mirror.checkpoint(9, 9);
+        mirror.acknowledged(10..12);
+        if loses {
+            mirror.end = 6;
+        }
+        mirror.copies(10..12, &[10, 11]);
+        mirror.checkpoint(12, 8);
+        mirror.finish(false).0
+    };
+    assert_eq!([broken(true), broken(false)], [vec![], vec![Law::CheckpointMonotonic]]);
+}
+
+#[test]
+fn a_checkpoint_into_what_the_target_has_lost_is_beyond_what_a_mirror_promises() {
+    let broken = |loses: bool| {
+        let mut mirror = Mirror::new();
+        mirror.acknowledged(0..20);
+        mirror.copies(0..10, &(0..10).collect::<Vec<_>>());
+        mirror.checkpoint(9, if loses { 9 } else { 12 });
+        if loses {
+            mirror.end = 0;
+        }
+        mirror.copies(10..15, &(10..15).collect::<Vec<_>>());
+        if loses {
+            mirror.checkpoint(9, 9);
+        }
+        mirror.copies(15..20, &(15..20).collect::<Vec<_>>());
+        mirror.pass(1);
+        mirror.finish(false).0
+    };
+    assert_eq!([broken(true), broken(false)], [vec![], vec![Law::CheckpointSafe, Law::CheckpointInLog]]);
+}
+
+#[test]
+fn what_the_source_loses_while_it_is_copied_stands_in_nobodys_way() {
+    let mut mirror = Mirror::new();
+    mirror.acknowledged(0..10);
+    mirror.copies(0..10, &[0, 1, 2, 3, 4]);
+    let leads = Observation::LeaderBegin { partition: FROM, leader_epoch: 1, leo: 0 };
+    let leads = mirror.seen(PRODUCER, leads);
+    mirror.judge.observe_source(&leads);
+    // The answers for the old records come late.
+    mirror.copies(0..0, &[5, 6, 7, 8, 9]);
+    mirror.begins(None);
+    mirror.copies(0..3, &[0, 1, 2]);
+    assert_eq!(mirror.finish(false).0, []);
+}
+
+#[test]
+fn a_record_that_stands_twice_in_the_source_is_copied_twice_in_order() {
+    let mut mirror = Mirror::new();
+    mirror.acknowledged(0..3);
+    // The producer has tried record 1 again, so that it stands at 1 and at 3.
+    let values: Arc<[ValueId]> = [0, 1, 2, 1].map(value).into();
+    let poll = Observation::Poll { partition: FROM, base_offset: 0, values, replica: BrokerId(1) };
+    let seen = mirror.seen(WORKER, poll);
+    mirror.judge.observe_worker(&seen);
+    mirror.copies(4..4, &[0, 1, 2, 1]);
+    let (broken, figures) = mirror.finish(false);
+    assert_eq!((broken, figures.copied, figures.duplicates), (vec![], 4, 0));
+}
+
+#[test]
+fn a_record_that_comes_home_has_gone_round() {
+    // The producers of this history are of the first cluster.
+    for (target, broken) in
+        [(None, vec![]), (Some(ClusterId(1)), vec![]), (Some(ClusterId(0)), vec![Law::MirrorNoLoop])]
+    {
+        let mut mirror = Mirror::keeping_names(target);
+        mirror.acknowledged(0..3);
+        mirror.copies(0..3, &[0, 1, 2]);
+        assert_eq!(mirror.finish(false).0, broken, "{target:?}");
+    }
+}

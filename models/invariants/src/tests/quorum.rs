@@ -1,0 +1,329 @@
+//! The laws of the metadata quorum: each with a history that breaks it and one that comes as close as is allowed. Processes 0 to 2 are the
+//! voters.
+
+use std::sync::Arc;
+
+use faultline_types::id::{BrokerId, ProcessId, ValueId};
+use faultline_types::kafka::kraft::records::Record;
+use faultline_types::kafka::kraft::voters::{Directory, Replica, VoterChange, VoterChangeEnd, Voters};
+use faultline_types::kafka::protocol::LeaderAndIsr;
+use faultline_types::observation::{DownCause, Observation, Observed, QuorumRole, ReplicaRole};
+use faultline_types::time::{Instant, Span};
+
+use crate::tests::Story;
+use crate::tests::history::{History, P, facts};
+use crate::{Facts, Judge, Law, Outcome, ProcessKind};
+
+fn role(h: &mut History, voter: u16, role: QuorumRole, epoch: i32, end: u64) {
+    h.see(voter, Observation::QuorumRole { role, epoch, leader: None, end });
+}
+
+fn vote(h: &mut History, voter: u16, epoch: i32, candidate: i32) {
+    h.see(voter, Observation::QuorumVote { epoch, candidate: BrokerId(candidate) });
+}
+
+/// Voters append one record each time, up to the end; the digest stands for the whole log.
+fn append(h: &mut History, voters: &[u16], end: u64, digest: u64) {
+    for voter in voters {
+        h.see(*voter, Observation::QuorumAppend { base_offset: end - 1, epoch: 1, records: 1, digest });
+    }
+}
+
+fn commit(h: &mut History, voter: u16, value: u64, leads: bool) {
+    h.see(voter, Observation::QuorumHighWatermark { value, epoch: 1, leads });
+}
+
+/// (the law, what breaks it, what does not)
+pub(super) const STORIES: &[(Law, Story, Story)] = &[
+    (
+        Law::ElectionSafety,
+        |h| {
+            role(h, 0, QuorumRole::Leader, 1, 0);
+            role(h, 1, QuorumRole::Leader, 1, 0);
+        },
+        |h| {
+            role(h, 0, QuorumRole::Leader, 1, 0);
+            role(h, 1, QuorumRole::Leader, 2, 0);
+        },
+    ),
+    (
+        Law::VoteOnce,
+        |h| {
+            vote(h, 0, 1, 101);
+            vote(h, 0, 1, 102);
+        },
+        |h| {
+            vote(h, 0, 1, 101);
+            vote(h, 0, 1, 101);
+            vote(h, 0, 2, 102);
+        },
+    ),
+    (
+        Law::MetadataStable,
+        |h| {
+            append(h, &[0, 1], 1, 7);
+            append(h, &[2], 1, 8);
+            commit(h, 0, 1, true);
+            commit(h, 2, 1, false);
+        },
+        // A tail above the high watermark may differ, and gives way; so does a log as a whole to a snapshot.
+        |h| {
+            append(h, &[0, 1], 1, 7);
+            append(h, &[2], 1, 8);
+            commit(h, 0, 1, true);
+            h.see(2, Observation::QuorumTruncate { from: 1, to: 0, high_watermark: 0 });
+            append(h, &[2], 1, 7);
+            commit(h, 2, 1, false);
+            append(h, &[0, 1], 2, 9);
+            commit(h, 0, 2, true);
+            h.see(2, Observation::MetadataSnapshotLoaded { from: 1, end: 2, epoch: 1, digest: 9 });
+            commit(h, 2, 2, false);
+        },
+    ),
+    (
+        Law::MetadataComplete,
+        |h| {
+            append(h, &[0, 1], 1, 7);
+            commit(h, 0, 1, true);
+            role(h, 2, QuorumRole::Leader, 2, 0);
+        },
+        |h| {
+            append(h, &[0, 1], 1, 7);
+            commit(h, 0, 1, true);
+            role(h, 1, QuorumRole::Leader, 2, 1);
+        },
+    ),
+    (
+        Law::MetadataMonotonic,
+        |h| {
+            append(h, &[0, 1], 1, 7);
+            append(h, &[0, 1], 2, 9);
+            commit(h, 0, 2, true);
+            commit(h, 1, 1, true);
+        },
+        // A follower may be behind, and so may a leader that another one has followed.
+        |h| {
+            append(h, &[0, 1], 1, 7);
+            append(h, &[0, 1], 2, 9);
+            h.see(0, Observation::QuorumHighWatermark { value: 2, epoch: 2, leads: true });
+            commit(h, 1, 1, false);
+            commit(h, 2, 1, true);
+        },
+    ),
+    (
+        Law::MetadataTruncation,
+        |h| h.see(2, Observation::QuorumTruncate { from: 3, to: 1, high_watermark: 2 }),
+        |h| h.see(2, Observation::QuorumTruncate { from: 3, to: 2, high_watermark: 2 }),
+    ),
+];
+
+#[test]
+fn a_snapshot_of_other_records_than_the_committed_ones_is_a_breach() {
+    let mut h = History::started(facts());
+    append(&mut h, &[0, 1], 1, 7);
+    commit(&mut h, 0, 1, true);
+    h.see(2, Observation::MetadataSnapshotLoaded { from: 0, end: 1, epoch: 1, digest: 8 });
+    commit(&mut h, 2, 1, false);
+    let reports = h.judge.finish(h.now());
+    let report = reports.iter().find(|report| report.law == Law::MetadataStable).expect("every law reports");
+    assert!(matches!(report.outcome, Outcome::Broken(_)), "{report:?}");
+}
+
+#[test]
+fn records_become_partition_states_registrations_and_controllers() {
+    let mut facts: Facts = facts();
+    (0..3).for_each(|voter| facts.processes[voter].kind = ProcessKind::Controller(BrokerId(101 + voter as i32)));
+    let mut judge = Judge::new(facts);
+    let tell = |judge: &mut Judge, process, base_offset, records: Vec<Record>| {
+        let what = Observation::MetadataCommitted { base_offset, epoch: 3, records: records.into() };
+        judge.observe(&Observed { at: Instant::ZERO, process: ProcessId(process), incarnation: 1, what });
+    };
+    let broker = BrokerId(2);
+    let state = |leader: i32, partition_epoch| {
+        let isr: Arc<[BrokerId]> = [BrokerId(1), broker].into();
+        Arc::new(LeaderAndIsr {
+            leader: Some(BrokerId(leader)),
+            leader_epoch: partition_epoch,
+            isr,
+            partition_epoch,
+            recovering: false,
+        })
+    };
+    let registered =
+        Record::RegisterBroker { broker, broker_epoch: 1, incarnation: 9, fenced: true, shutting_down: false };
+    let change = |fenced| Record::BrokerChange { broker, broker_epoch: 1, fenced: Some(fenced), shutting_down: false };
+    tell(&mut judge, 0, 0, vec![Record::LeaderChange { leader: BrokerId(101) }]);
+    tell(&mut judge, 0, 1, vec![registered]);
+    assert_eq!(judge.store().broker_epoch(1), None, "who is fenced may not lead");
+    let replicas: Arc<[BrokerId]> = [BrokerId(1), broker].into();
+    let created = Record::Partition { partition: P, replicas, state: state(1, 0) };
+    tell(&mut judge, 0, 2, vec![change(false), created]);
+    // Another controller tells of the same, and of no more.
+    tell(&mut judge, 1, 2, vec![change(false)]);
+    let store = judge.store();
+    assert_eq!((store.controller(), store.controller_epoch()), (Some(BrokerId(101)), Some(3)));
+    assert_eq!((store.broker_epoch(1), store.summary().registrations), (Some(1), 1));
+    assert_eq!(store.partition(0).and_then(|state| state.leader), Some(BrokerId(1)));
+    let changed =
+        Record::PartitionChange { partition: P, state: state(2, 1), eligible: [].into(), last_known_leader: None };
+    tell(&mut judge, 1, 4, vec![changed, change(true)]);
+    let store = judge.store();
+    assert_eq!(store.partition(0).and_then(|state| state.leader), Some(broker));
+    assert_eq!((store.broker_epoch(1), store.summary().sessions_expired), (None, 1));
+}
+
+/// Broker 2 is elected after an ISR of broker 1 alone and an empty one, beside which these might lead. Whether that is a breach, and how many
+/// are permitted.
+fn elected_beside_the_isr(eligible: &[i32], last_known_leader: Option<i32>) -> (bool, u64) {
+    let mut judge = Judge::new(facts());
+    let ids = |ids: &[i32]| ids.iter().copied().map(BrokerId).collect::<Arc<[BrokerId]>>();
+    let state = |leader: Option<i32>, isr: &[i32], epoch| {
+        let (leader, isr) = (leader.map(BrokerId), ids(isr));
+        Arc::new(LeaderAndIsr { leader, leader_epoch: epoch, isr, partition_epoch: epoch, recovering: false })
+    };
+    let change = |state, eligible: &[i32], last_known_leader: Option<i32>| {
+        let (eligible, last_known_leader) = (ids(eligible), last_known_leader.map(BrokerId));
+        Record::PartitionChange { partition: P, state, eligible, last_known_leader }
+    };
+    let records = vec![
+        Record::Partition { partition: P, replicas: ids(&[1, 2, 3]), state: state(Some(1), &[1], 0) },
+        change(state(None, &[], 1), eligible, last_known_leader),
+        change(state(Some(2), &[2], 2), &[], None),
+    ];
+    let what = Observation::MetadataCommitted { base_offset: 1, epoch: 1, records: records.into() };
+    judge.observe(&Observed { at: Instant::ZERO, process: ProcessId(0), incarnation: 1, what });
+    let reports = judge.finish(Instant::ZERO);
+    let report = |law| reports.iter().find(|report| report.law == law).expect("every law reports");
+    let is_broken = |law| matches!(report(law).outcome, Outcome::Broken(_));
+    assert!(!is_broken(Law::IsrSubsetReplicas), "the same batch has somebody lead");
+    (is_broken(Law::NoElectOutside), report(Law::NoElectOutside).permitted)
+}
+
+#[test]
+fn who_has_left_a_small_isr_may_lead() {
+    assert_eq!(elected_beside_the_isr(&[2], None), (false, 0));
+    assert_eq!(elected_beside_the_isr(&[3], None), (true, 0));
+    assert_eq!(elected_beside_the_isr(&[], Some(2)), (false, 1), "by the release's design");
+    assert_eq!(elected_beside_the_isr(&[3], Some(2)), (false, 1), "once 3 has come back without its newest records");
+}
+
+/// Broker 3 lacks what is committed. One batch lets it in again and makes it the leader, as unclean elections are allowed.
+#[test]
+fn who_comes_back_and_leads_by_one_batch_was_elected_uncleanly() {
+    let mut judge = Judge::new(Facts { unclean_election: true, ..facts() });
+    let mut see = |process: i32, what| {
+        let process = ProcessId(process as u16);
+        judge.observe(&Observed { at: Instant::ZERO, process, incarnation: 1, what });
+    };
+    let committed = |base_offset, records: &[Record]| Observation::MetadataCommitted {
+        base_offset,
+        epoch: 1,
+        records: records.into(),
+    };
+    let state = |leader: i32, isr: &[i32], epoch| {
+        let isr = isr.iter().copied().map(BrokerId).collect();
+        let leader = Some(BrokerId(leader));
+        Arc::new(LeaderAndIsr { leader, leader_epoch: epoch, isr, partition_epoch: epoch, recovering: false })
+    };
+    let mut records = vec![Record::Partition {
+        partition: P,
+        replicas: (1..=3).map(BrokerId).collect(),
+        state: state(1, &[1, 2], 0),
+    }];
+    (0..6).for_each(|process| see(process, Observation::Up));
+    for id in 1..=3 {
+        let (broker, broker_epoch, fenced) = (BrokerId(id), id.into(), id == 3);
+        records.push(Record::RegisterBroker { broker, broker_epoch, incarnation: 9, fenced, shutting_down: false });
+        see(2 + id, Observation::Registered { broker, broker_epoch });
+    }
+    see(0, committed(0, &records));
+    see(3, Observation::LeaderBegin { partition: P, leader_epoch: 0, leo: 0 });
+    for (id, role) in [(1, ReplicaRole::Leader), (2, ReplicaRole::Follower)] {
+        let (values, producer) = ([ValueId(7)].into(), None);
+        see(2 + id, Observation::Append { partition: P, base_offset: 0, leader_epoch: 0, values, producer, role });
+    }
+    see(3, Observation::HighWatermark { partition: P, value: 1, leader_epoch: 0, role: ReplicaRole::Leader });
+    let broker = BrokerId(3);
+    see(
+        0,
+        committed(
+            4,
+            &[
+                Record::BrokerChange { broker, broker_epoch: 3, fenced: Some(false), shutting_down: false },
+                Record::PartitionChange {
+                    partition: P,
+                    state: state(3, &[3], 1),
+                    eligible: [].into(),
+                    last_known_leader: None,
+                },
+            ],
+        ),
+    );
+    let reports = judge.finish(Instant::ZERO);
+    let report = reports.iter().find(|report| report.law == Law::CandidateComplete).expect("every law reports");
+    assert!(report.permitted > 0 && !matches!(report.outcome, Outcome::Broken(_)), "{report:?}");
+}
+
+/// A majority has committed one record; then one of it goes down for this reason, and a voter leads that has never had the record.
+fn led_without_what_is_committed(cause: DownCause) -> (bool, u64) {
+    let mut h = History::started(facts());
+    append(&mut h, &[0, 1], 1, 7);
+    commit(&mut h, 0, 1, true);
+    h.see(1, Observation::Down { lossy: true, cause });
+    role(&mut h, 2, QuorumRole::Leader, 2, 0);
+    let reports = h.judge.finish(h.now());
+    let report = reports.iter().find(|report| report.law == Law::MetadataComplete).expect("every law reports");
+    (matches!(report.outcome, Outcome::Broken(_)), report.permitted)
+}
+
+/// A controller loses its disk.
+fn disk_lost(voter: u16) -> (u16, Observation) {
+    (voter, Observation::Down { lossy: true, cause: DownCause::DiskLost })
+}
+
+/// The voters can change; this happens, and the cluster has no controller when it should have recovered. Whether that is a breach.
+fn lacks_a_controller_after(events: impl IntoIterator<Item = (u16, Observation)>) -> bool {
+    let mut facts = facts();
+    (0..3).for_each(|voter| facts.processes[voter].kind = ProcessKind::Controller(BrokerId(101 + voter as i32)));
+    let mut judge = Judge::new(facts);
+    let mut see = |seconds, process, what| {
+        let at = Instant::ZERO + Span::from_secs(seconds);
+        judge.observe(&Observed { at, process: ProcessId(process), incarnation: 1, what });
+    };
+    (0..6).for_each(|process| see(0, process, Observation::Up));
+    see(1, 0, beginning_of_the_log());
+    events.into_iter().for_each(|(process, what)| see(2, process, what));
+    judge.quiet_begins(Instant::ZERO + Span::from_secs(3));
+    let reports = judge.finish(Instant::ZERO + Span::from_secs(1_000));
+    let report = reports.iter().find(|report| report.law == Law::OneController).expect("every law reports");
+    matches!(report.outcome, Outcome::Broken(_))
+}
+
+/// Controllers 101 to 103 vote.
+fn beginning_of_the_log() -> Observation {
+    let voters = Voters::new((101..=103).map(BrokerId), Directory::FIRST);
+    let records = [Record::LeaderChange { leader: BrokerId(101) }, Record::Voters(voters)];
+    Observation::MetadataCommitted { base_offset: 0, epoch: 1, records: records.into() }
+}
+
+#[test]
+fn voters_that_can_change_are_lost_with_the_disks_of_half_of_them() {
+    assert!(lacks_a_controller_after([]), "nothing excuses it");
+    assert!(lacks_a_controller_after([disk_lost(2)]), "two of three can elect one");
+    assert!(!lacks_a_controller_after([disk_lost(1), disk_lost(2)]));
+}
+
+#[test]
+fn what_a_new_disk_reads_of_old_voters_brings_nobody_back() {
+    let removed = VoterChange::Remove(Replica { node: BrokerId(103), directory: Directory::FIRST });
+    let change = Observation::QuorumVoterChange { change: removed, end: VoterChangeEnd::NotCommitted };
+    let events = [disk_lost(1), (0, change), (1, beginning_of_the_log())];
+    assert!(!lacks_a_controller_after(events), "101 alone is left of the two that are to vote");
+}
+
+#[test]
+fn a_voter_that_has_lost_its_disk_excuses_what_the_quorum_forgets() {
+    assert_eq!(led_without_what_is_committed(DownCause::HostCrash), (true, 0), "it had flushed the record");
+    let (is_broken, _) = led_without_what_is_committed(DownCause::DiskLost);
+    assert!(!is_broken);
+}

@@ -1,0 +1,98 @@
+//! What the committed records of a metadata log (KRaft mode) mean.
+
+use std::sync::Arc;
+
+use faultline_types::id::BrokerId;
+use faultline_types::kafka::kraft::records::Record;
+
+use super::{Reserve, StoreChange, StoreEvent, StoreView};
+use crate::facts::Roster;
+
+/// How far the log has been read. Every controller tells of every record, and in each of its lives again; the first one counts.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Read {
+    next_offset: u64,
+    /// Brokers that have asked to be let go: their end is not the end of a session.
+    leaving: Vec<BrokerId>,
+}
+
+impl StoreView {
+    /// Applies records that were appended at once, in that epoch, unless they are known; what they mean is pushed on `out`.
+    pub(crate) fn apply_records(
+        &mut self,
+        base_offset: u64,
+        epoch: i32,
+        records: &[Record],
+        roster: &Roster,
+        out: &mut Vec<StoreEvent>,
+    ) {
+        if base_offset < self.read.next_offset {
+            return;
+        }
+        self.read.next_offset = base_offset + records.len() as u64;
+        for (at, record) in (base_offset..).zip(records) {
+            self.apply_record(at, epoch, record, roster, out);
+        }
+    }
+
+    /// The quorum has forgotten what it had committed from `end` on: other records take these places.
+    pub(crate) fn read_again_from(&mut self, end: u64) {
+        self.read.next_offset = self.read.next_offset.min(end);
+    }
+
+    fn apply_record(&mut self, at: u64, epoch: i32, record: &Record, roster: &Roster, out: &mut Vec<StoreEvent>) {
+        match record {
+            Record::LeaderChange { leader } => {
+                self.take(at, StoreChange::Controller(Some(*leader)), roster, out);
+                self.take(at, StoreChange::ControllerEpoch(epoch), roster, out);
+            }
+            Record::RegisterBroker { broker, broker_epoch, fenced, .. } => {
+                self.read.leaving.retain(|leaving| leaving != broker);
+                self.admit(at, (*broker, *broker_epoch), !fenced, roster, out);
+            }
+            Record::BrokerChange { broker, broker_epoch, fenced, shutting_down } => {
+                if *shutting_down {
+                    self.read.leaving.push(*broker);
+                }
+                let Some(fenced) = fenced else { return };
+                let is_listed = roster.broker_number(*broker).is_some_and(|it| self.broker_epoch(it).is_some());
+                if *fenced && is_listed && !self.read.leaving.contains(broker) {
+                    self.summary.sessions_expired += 1;
+                    out.push(StoreEvent::BrokerSessionExpired);
+                }
+                self.admit(at, (*broker, *broker_epoch), !fenced, roster, out);
+            }
+            Record::Partition { partition, replicas, state } => {
+                let partitions = vec![(partition.partition, Arc::clone(replicas))];
+                self.take(at, StoreChange::Topic { topic: partition.topic, partitions }, roster, out);
+                let (partition, state, reserve) = (*partition, state.as_ref().clone(), Reserve::default());
+                self.take(at, StoreChange::Partition { partition, state, reserve }, roster, out);
+            }
+            Record::PartitionChange { partition, state, eligible, last_known_leader } => {
+                let reserve = Reserve { eligible: eligible.to_vec(), last_known_leader: *last_known_leader };
+                let (partition, state) = (*partition, state.as_ref().clone());
+                self.take(at, StoreChange::Partition { partition, state, reserve }, roster, out);
+            }
+            Record::ProducerIds { .. } => self.take(at, StoreChange::ProducerIds, roster, out),
+            Record::NoOp | Record::Topic(_) | Record::Voters(_) | Record::OfflineReplicas { .. } => {}
+        }
+    }
+
+    /// A broker may lead from now on, or not. To the laws one that is fenced is not registered.
+    fn admit(
+        &mut self,
+        at: u64,
+        (broker, broker_epoch): (BrokerId, i64),
+        admitted: bool,
+        roster: &Roster,
+        out: &mut Vec<StoreEvent>,
+    ) {
+        if admitted {
+            // Its epoch is the place of its registration, which came earlier.
+            self.take(broker_epoch as u64, StoreChange::Registered(broker), roster, out);
+        } else {
+            self.take(at, StoreChange::Unregistered(broker), roster, out);
+        }
+        self.newest = self.newest.max(at);
+    }
+}

@@ -1,0 +1,111 @@
+//! What ZooKeeper's committed transactions mean to Kafka.
+
+use std::sync::Arc;
+
+use faultline_types::id::{BrokerId, SessionId};
+use faultline_types::kafka::znode::{self, ControllerZnode, PartitionStateZnode, TopicZnode};
+use faultline_types::zk::ephemerals;
+use faultline_types::zk::protocol::{Path, Txn, TxnBody};
+
+use super::{Reserve, StoreChange, StoreEvent, StoreView};
+use crate::facts::Roster;
+
+/// Sessions of ZooKeeper that matter to what is stored.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Sessions {
+    /// Those that have ended, in order of their ids.
+    ended: Vec<SessionId>,
+    /// Those that a ZooKeeper leader found silent, in order of their ids.
+    expiring: Vec<SessionId>,
+}
+
+impl StoreView {
+    /// A ZooKeeper leader proposes to end a session, since its owner is silent.
+    pub(crate) fn on_expiring(&mut self, session: SessionId) {
+        if let Err(index) = self.sessions.expiring.binary_search(&session) {
+            self.sessions.expiring.insert(index, session);
+        }
+    }
+
+    /// Whether the end of a session is committed.
+    pub(crate) fn is_ended(&self, session: SessionId) -> bool {
+        self.sessions.ended.binary_search(&session).is_ok()
+    }
+
+    /// Applies the next committed transaction; what it means is pushed on `out`.
+    pub(crate) fn apply(&mut self, txn: &Txn, roster: &Roster, out: &mut Vec<StoreEvent>) {
+        self.apply_body(&txn.body, txn, roster, out);
+    }
+
+    fn apply_body(&mut self, body: &TxnBody, txn: &Txn, roster: &Roster, out: &mut Vec<StoreEvent>) {
+        let at = txn.zxid.0;
+        match body {
+            TxnBody::Create { path, data, ephemeral, .. } => {
+                if *ephemeral && self.is_ended(txn.session) {
+                    let event =
+                        StoreEvent::OrphanCreated { path: Arc::clone(path), session: txn.session, zxid: txn.zxid };
+                    out.push(event);
+                    self.newest = at;
+                }
+                let registered = znode::parse_broker_path(path).map(StoreChange::Registered);
+                if let Some(change) = registered.or_else(|| written(path, data, 0)) {
+                    self.take(at, change, roster, out);
+                }
+            }
+            TxnBody::SetData { path, data, version } => {
+                if let Some(change) = written(path, data, *version) {
+                    self.take(at, change, roster, out);
+                }
+            }
+            TxnBody::Delete { path } => self.deleted(path, at, roster, out),
+            TxnBody::CloseSession { ephemerals } => {
+                if let Err(index) = self.sessions.ended.binary_search(&txn.session) {
+                    self.sessions.ended.insert(index, txn.session);
+                }
+                let counts = |path: &Path| znode::parse_broker_path(path).is_some() || ephemerals::is_ephemeral(path);
+                if self.sessions.expiring.binary_search(&txn.session).is_ok() && ephemerals.iter().any(counts) {
+                    self.summary.sessions_expired += 1;
+                    out.push(StoreEvent::BrokerSessionExpired);
+                    self.newest = at;
+                }
+                for path in ephemerals {
+                    self.deleted(path, at, roster, out);
+                }
+            }
+            TxnBody::Multi(bodies) => {
+                for body in bodies {
+                    self.apply_body(body, txn, roster, out);
+                }
+            }
+            TxnBody::CreateSession { .. } | TxnBody::Check { .. } | TxnBody::Error { .. } => {}
+        }
+    }
+
+    fn deleted(&mut self, path: &str, at: u64, roster: &Roster, out: &mut Vec<StoreEvent>) {
+        if path == znode::CONTROLLER {
+            self.take(at, StoreChange::Controller(None), roster, out);
+        } else if let Some(broker) = znode::parse_broker_path(path) {
+            self.take(at, StoreChange::Unregistered(broker), roster, out);
+        }
+    }
+}
+
+/// What the content of a znode says, if it says anything to Kafka.
+fn written(path: &str, data: &str, version: i32) -> Option<StoreChange> {
+    if path == znode::CONTROLLER {
+        let controller = znode::decode::<ControllerZnode>(data).map(|node| BrokerId(node.brokerid));
+        Some(StoreChange::Controller(controller))
+    } else if path == znode::PRODUCER_ID_BLOCK {
+        Some(StoreChange::ProducerIds)
+    } else if path == znode::CONTROLLER_EPOCH {
+        data.trim().parse().ok().map(StoreChange::ControllerEpoch)
+    } else if let Some(partition) = znode::parse_partition_state_path(path) {
+        let state = znode::decode::<PartitionStateZnode>(data)?.state(version);
+        Some(StoreChange::Partition { partition, state, reserve: Reserve::default() })
+    } else {
+        let topic = znode::parse_topic_path(path)?;
+        let content = znode::decode::<TopicZnode>(data)?;
+        let partitions = content.partitions.into_iter().map(|(number, ids)| (number, znode::brokers(&ids))).collect();
+        Some(StoreChange::Topic { topic, partitions })
+    }
+}

@@ -1,0 +1,21 @@
+//! Z-AGREEMENT: of two transactions that two ZooKeeper servers delivered, one server at least delivered both.
+
+use faultline_types::id::Zxid;
+
+use crate::ledger::{Law, Ledger};
+use crate::views::Views;
+use crate::views::zk_deliveries::Delivery;
+
+pub(crate) const SOURCE: &str = "ZooKeeper's TLA+ specification, Agreement";
+
+/// Judges a delivery; `other_alone` is a transaction with which another server is alone.
+pub(crate) fn judge(delivery: &Delivery, other_alone: Option<Zxid>, views: Views<'_>, ledger: &mut Ledger) {
+    ledger.judged(Law::Agreement, 1);
+    let Delivery { zxid, known, lacks, .. } = *delivery;
+    let Some(missing) = lacks.or(other_alone).filter(|_| !known) else { return };
+    ledger.breach(Law::Agreement, None, views.at, views.process, || {
+        let what =
+            format!("{} is the first to deliver {zxid}, and lacks {missing}, which others delivered", views.who());
+        (what, views.history.summary())
+    });
+}

@@ -1,0 +1,27 @@
+//! Z-EPHEMERAL-GONE: once the end of a session is applied, no node of it remains, and none is created for it.
+
+use faultline_types::id::{SessionId, Zxid};
+
+use crate::ledger::{Law, Ledger};
+use crate::views::Views;
+
+pub(crate) const SOURCE: &str = "ZOOKEEPER-2355; DataTree.killSession";
+
+/// Judges that a server has applied the end of `session`.
+pub(crate) fn on_closed(session: SessionId, zxid: Zxid, left: u32, views: Views<'_>, ledger: &mut Ledger) {
+    ledger.judged(Law::EphemeralGone, 1);
+    if left > 0 {
+        ledger.breach(Law::EphemeralGone, None, views.at, views.process, || {
+            let what = format!("{} still holds {left} nodes of session {session}", views.who());
+            (what, format!("the session was closed by {zxid}"))
+        });
+    }
+}
+
+/// Judges that a node was created for a session that had ended.
+pub(crate) fn on_orphan(path: &str, session: SessionId, zxid: Zxid, views: Views<'_>, ledger: &mut Ledger) {
+    ledger.judged(Law::EphemeralGone, 1);
+    ledger.breach(Law::EphemeralGone, None, views.at, views.process, || {
+        (format!("{zxid} created {path} for session {session}, which had ended"), views.history.summary())
+    });
+}

@@ -1,0 +1,40 @@
+//! Z-LEADERSHIP: in each epoch at most one ZooKeeper server leads, be it that it synchronises or that it is established.
+
+use faultline_types::id::ProcessId;
+
+use crate::ledger::{Law, Ledger};
+use crate::views::Views;
+
+pub(crate) const SOURCE: &str = "ZooKeeper's TLA+ specification, Leadership1 and Leadership2; ZOOKEEPER-335";
+
+/// The leader of each epoch.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Leadership {
+    /// By epoch.
+    leaders: Vec<(u32, ProcessId)>,
+}
+
+impl Leadership {
+    /// Whether another server than `process` has led in `epoch`.
+    pub(crate) fn led_by_another(&self, epoch: u32, process: ProcessId) -> bool {
+        self.leaders.iter().any(|(led, leader)| *led == epoch && *leader != process)
+    }
+
+    /// A server leads in `epoch` now, at least until its learners are synchronised.
+    pub(crate) fn on_leading(&mut self, epoch: u32, views: Views<'_>, ledger: &mut Ledger) {
+        ledger.judged(Law::Leadership, 1);
+        match self.leaders.binary_search_by_key(&epoch, |(e, _)| *e) {
+            Err(index) => self.leaders.insert(index, (epoch, views.process)),
+            Ok(index) => {
+                let leader = self.leaders[index].1;
+                if leader != views.process {
+                    ledger.breach(Law::Leadership, None, views.at, views.process, || {
+                        let leader = views.roster.process_name(leader);
+                        let what = format!("{} leads in epoch {epoch}, as {leader} did", views.who());
+                        (what, views.history.summary())
+                    });
+                }
+            }
+        }
+    }
+}

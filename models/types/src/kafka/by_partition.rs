@@ -1,0 +1,160 @@
+//! A map from partitions, for the hot path: topics and partitions are small dense numbers, so a lookup is two indexings.
+
+use crate::id::{Topic, TopicPartition};
+
+/// Numbers of topics stand in blocks, of which mirrors fill the beginning of some: what lies between takes neither room nor time.
+const BLOCK: usize = Topic::MOST as usize;
+/// Those below the brokers' own topics, and one for these.
+const BLOCKS: usize = (Topic::FIRST_INTERNAL as usize).div_ceil(BLOCK) + 1;
+
+/// A map ordered by partition.
+#[derive(Clone, Debug, Hash)]
+pub struct ByPartition<V> {
+    blocks: [Vec<Vec<Option<V>>>; BLOCKS],
+    len: usize,
+}
+
+impl<V> Default for ByPartition<V> {
+    fn default() -> Self {
+        Self { blocks: std::array::from_fn(|_| Vec::new()), len: 0 }
+    }
+}
+
+/// The block of a topic, and its place there.
+const fn place(Topic(number): Topic) -> (usize, usize) {
+    // Nearly all are a workload's, and this is asked several times for each record.
+    if (number as usize) < BLOCK {
+        return (0, number as usize);
+    }
+    if number >= Topic::FIRST_INTERNAL {
+        return (BLOCKS - 1, (number - Topic::FIRST_INTERNAL) as usize);
+    }
+    (number as usize / BLOCK, number as usize % BLOCK)
+}
+
+/// The first number of a block.
+const fn first_of(block: usize) -> usize {
+    if block == BLOCKS - 1 { Topic::FIRST_INTERNAL as usize } else { block * BLOCK }
+}
+
+impl<V> ByPartition<V> {
+    /// How many there are.
+    pub fn len(&self) -> usize {
+        self.len
+    }
+
+    /// Whether there is none.
+    pub fn is_empty(&self) -> bool {
+        self.len == 0
+    }
+
+    /// Whether there is one for the partition.
+    pub fn contains_key(&self, id: TopicPartition) -> bool {
+        self.get(id).is_some()
+    }
+
+    /// The partition's.
+    pub fn get(&self, id: TopicPartition) -> Option<&V> {
+        self.topic(id.topic)?.get(usize::from(id.partition))?.as_ref()
+    }
+
+    /// The partition's.
+    pub fn get_mut(&mut self, id: TopicPartition) -> Option<&mut V> {
+        self.topic_mut(id.topic)?.get_mut(usize::from(id.partition))?.as_mut()
+    }
+
+    /// Puts one in; returns the one that was there.
+    pub fn insert(&mut self, id: TopicPartition, value: V) -> Option<V> {
+        let before = self.slot(id).replace(value);
+        self.len += usize::from(before.is_none());
+        before
+    }
+
+    /// Takes one out.
+    pub fn remove(&mut self, id: TopicPartition) -> Option<V> {
+        let value = self.topic_mut(id.topic)?.get_mut(usize::from(id.partition))?.take()?;
+        self.len -= 1;
+        Some(value)
+    }
+
+    /// All, in order.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (TopicPartition, &V)> {
+        let topics = self.blocks.iter().enumerate().flat_map(|(block, topics)| (first_of(block)..).zip(topics));
+        topics.flat_map(|(topic, partitions)| {
+            partitions.iter().enumerate().filter_map(move |(partition, value)| {
+                let id = TopicPartition { topic: Topic(topic as u16), partition: partition as u16 };
+                value.as_ref().map(|value| (id, value))
+            })
+        })
+    }
+
+    /// All partitions, in order.
+    pub fn keys(&self) -> impl Iterator<Item = TopicPartition> {
+        self.iter().map(|(id, _)| id)
+    }
+
+    /// All values, in the order of the partitions.
+    pub fn values(&self) -> impl Iterator<Item = &V> {
+        self.blocks.iter().flatten().flatten().flatten()
+    }
+
+    /// All values, in the order of the partitions.
+    pub fn values_mut(&mut self) -> impl Iterator<Item = &mut V> {
+        self.blocks.iter_mut().flatten().flatten().flatten()
+    }
+
+    /// The values of a topic, in the order of its partitions.
+    pub fn of_topic(&self, topic: Topic) -> impl Iterator<Item = &V> {
+        self.topic(topic).into_iter().flatten().flatten()
+    }
+
+    fn topic(&self, topic: Topic) -> Option<&Vec<Option<V>>> {
+        let (block, topic) = place(topic);
+        self.blocks[block].get(topic)
+    }
+
+    fn topic_mut(&mut self, topic: Topic) -> Option<&mut Vec<Option<V>>> {
+        let (block, topic) = place(topic);
+        self.blocks[block].get_mut(topic)
+    }
+
+    fn slot(&mut self, id: TopicPartition) -> &mut Option<V> {
+        let (block, topic) = place(id.topic);
+        let topics = &mut self.blocks[block];
+        let partition = usize::from(id.partition);
+        if topics.len() <= topic {
+            topics.resize_with(topic + 1, Vec::new);
+        }
+        let partitions = &mut topics[topic];
+        if partitions.len() <= partition {
+            partitions.resize_with(partition + 1, || None);
+        }
+        &mut partitions[partition]
+    }
+}
+
+impl<V> FromIterator<(TopicPartition, V)> for ByPartition<V> {
+    fn from_iter<I: IntoIterator<Item = (TopicPartition, V)>>(items: I) -> Self {
+        let mut map = Self::default();
+        for (id, value) in items {
+            map.insert(id, value);
+        }
+        map
+    }
+}
+
+#[test]
+fn partitions_come_in_the_order_of_their_names_numbers() {
+    let mut all = ByPartition::default();
+    let topics = [u16::MAX, 0, Topic::HEARTBEATS.0, Topic::MOST, 7, Topic::FIRST_INTERNAL, Topic::MOST - 1, 60_000];
+    let ids = topics.map(|topic| TopicPartition { topic: Topic(topic), partition: topic % 3 });
+    for id in ids {
+        assert_eq!(all.insert(id, id.topic.0), None);
+        assert_eq!(all.insert(id, id.topic.0), Some(id.topic.0));
+    }
+    let mut sorted = ids;
+    sorted.sort_unstable();
+    assert_eq!(all.keys().collect::<Vec<_>>(), sorted);
+    assert!(all.len() == ids.len() && all.values().eq(sorted.iter().map(|id| &id.topic.0)), "{all:?}");
+    assert!(ids.iter().all(|id| all.remove(*id) == Some(id.topic.0)) && all.is_empty());
+}

@@ -1,0 +1,31 @@
+//! Configuration and limits of MirrorMaker 2.
+
+mod config;
+mod name_filter;
+mod reader;
+mod replication_policy;
+
+use std::sync::Arc;
+
+pub use self::config::{ConnectConfig, MirrorConfig, SourceWorkerConfig};
+pub use self::name_filter::NameFilter;
+pub use self::reader::Reader;
+pub use self::replication_policy::ReplicationPolicy;
+use crate::id::TopicPartition;
+
+/// Bits for the upstream offset in an offset sync, which is packed into one 64-bit record value.
+pub const UPSTREAM_BITS: u32 = 28;
+/// Bits in an offset sync for the difference between the downstream and the upstream offset.
+pub const SHIFT_BITS: u32 = 22;
+/// Maximum number of partitions in a flow, not counting heartbeats: the remaining bits of an offset sync hold the index.
+pub const MOST_PARTITIONS: u32 = (1 << (u64::BITS - UPSTREAM_BITS - SHIFT_BITS)) - 1;
+
+/// Facts about the rest of the deployment that a flow's workers depend on.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Surroundings {
+    /// Whether the opposite direction is mirrored too. A real process then runs a worker for it, with or without heartbeats.
+    pub has_opposite_flow: bool,
+    /// If the source's groups may begin after the mirror, the partitions that they read and that `topics` accepts. Otherwise
+    /// the groups count as older than the mirror, although a simulation starts both at once.
+    pub late_groups_read: Option<Arc<[TopicPartition]>>,
+}

@@ -1,0 +1,10 @@
+//! KRaft's messages, metadata records, snapshots and configuration.
+
+pub mod config;
+pub mod image;
+pub mod messages;
+pub mod readers;
+pub mod records;
+pub mod rules;
+pub mod snapshot;
+pub mod voters;

@@ -1,0 +1,230 @@
+//! What the quorum does since which release.
+
+use crate::defect::{Defect, Defects, System};
+use crate::kafka::config::{BrokerConfig, ConsumerConfig, ProducerConfig};
+use crate::kafka::release::{GAPS, GROUP_GAPS, STRICT_MIN_ISR, renew_client};
+use crate::release::Release;
+
+/// The releases whose KRaft mode is known, oldest first. 4.4.0 elects, registers and replicates as 4.3 does.
+const RELEASES: &[&str] = &[
+    "3.6.0", "3.6.1", "3.6.2", "3.7.0", "3.7.1", "3.7.2", "3.8.0", "3.8.1", "3.9.0", "3.9.1", "3.9.2", "4.0.0",
+    "4.0.1", "4.0.2", "4.1.0", "4.1.1", "4.1.2", "4.2.0", "4.2.1", "4.2.2", "4.3.0", "4.3.1", "4.3.2", "4.4.0",
+];
+
+/// Defects of these releases that have nothing to do with ZooKeeper.
+const IN_KRAFT: [Defect; 8] = [
+    Defect::MisroutedConnection,
+    Defect::ValidationByEndAlone,
+    Defect::ForgottenFetchedEpoch,
+    Defect::FirstBatchOvertaken,
+    Defect::ExpiredUnderWay,
+    Defect::StaleFetchAnswer,
+    Defect::RestartForgetsTranslation,
+    Defect::LostTasksForgotten,
+];
+
+/// Defects that only KRaft mode has.
+pub const OF_KRAFT: [Defect; 8] = [
+    Defect::ConcurrentExpirations,
+    Defect::LeaderResumesSameEpoch,
+    Defect::VouchedBeforeFlush,
+    Defect::CommitPreviousEpoch,
+    Defect::UnfenceNeedsLogEnd,
+    Defect::LeaderFoundInVain,
+    Defect::LeaderWithoutAddress,
+    Defect::RemovedCandidate,
+];
+
+/// A release of Kafka in KRaft mode.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct KraftRelease(Release);
+
+impl KraftRelease {
+    /// The release of that name; `3.9` is the last one of its line.
+    ///
+    /// # Errors
+    /// A phrase that says what would be valid.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        let expected = || "a release of Kafka from 3.6 to 4.4, such as 4.4 or 3.9.1".to_owned();
+        Release::find(RELEASES, text).map(Self).ok_or_else(expected)
+    }
+
+    /// The newest one.
+    pub fn newest() -> Self {
+        let newest = RELEASES.last().and_then(|name| Release::parse(name));
+        Self(newest.expect("releases are listed"))
+    }
+
+    /// The oldest one whose KRaft mode is known.
+    pub fn oldest() -> Self {
+        let oldest = RELEASES.first().and_then(|name| Release::parse(name));
+        Self(oldest.expect("releases are listed"))
+    }
+
+    /// Whether the voters of its quorum can change (KIP-853).
+    pub fn changes_voters(self) -> bool {
+        self.0.has("3.9.0")
+    }
+
+    /// What its quorum does.
+    pub fn rules(self) -> Rules {
+        Rules::of(self.0)
+    }
+
+    /// The known defects that it has. Those of the work with ZooKeeper are not among them.
+    pub fn defects(self) -> Defects {
+        let known = Defects::of_release(System::Kafka, self.0);
+        known.iter().filter(|defect| IN_KRAFT.contains(defect) || OF_KRAFT.contains(defect)).collect()
+    }
+
+    /// Returns its known differences from the model.
+    pub fn gaps(self) -> impl Iterator<Item = &'static str> {
+        GAPS.iter().filter_map(move |gap| gap.of(self.0))
+    }
+
+    /// Returns the differences from the model that only consumer groups meet.
+    pub fn group_gaps(self) -> impl Iterator<Item = &'static str> {
+        GROUP_GAPS.iter().filter_map(move |gap| gap.of(self.0))
+    }
+
+    /// A broker's options with the defaults of this release.
+    pub fn broker(self) -> BrokerConfig {
+        let mut config = BrokerConfig::default();
+        if self.0.has("4.0.0") {
+            // KIP-1030.
+            config.log_message_timestamp_after_max_ms = 3_600_000;
+            config.num_recovery_threads_per_data_dir = 2;
+        }
+        config
+    }
+
+    /// A producer's options with the defaults of this release.
+    pub fn producer(self) -> ProducerConfig {
+        let mut config = ProducerConfig::default();
+        renew_client(self.0, |name, value| config.set(name, value));
+        if self.0.has("4.0.0") {
+            config.linger_ms = 5; // KIP-1030
+        }
+        config
+    }
+
+    /// A consumer's options with the defaults of this release.
+    pub fn consumer(self) -> ConsumerConfig {
+        let mut config = ConsumerConfig::default();
+        renew_client(self.0, |name, value| config.set(name, value));
+        config
+    }
+}
+
+impl std::fmt::Display for KraftRelease {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.0.fmt(f)
+    }
+}
+
+/// The rules of a release.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Rules {
+    /// A leader whom too few voters fetch from resigns (KAFKA-15489).
+    pub check_quorum: bool,
+    /// A leader tells again and again that it leads, not only until each voter has answered (KAFKA-16536).
+    pub repeated_begin: bool,
+    /// Who hears nothing of the leader asks the others before it raises the epoch (KIP-996).
+    pub pre_vote: bool,
+    /// A voter that does not reach the leader asks others for it (KIP-853).
+    pub fetch_from_any: bool,
+    /// A candidate that has lost waits for the rest of its time-out (KAFKA-18345); before, it pauses for a shorter time.
+    pub full_wait: bool,
+    /// A fetch that waits for records is answered when the high watermark moves, too (KIP-1166).
+    pub wake_on_high_watermark: bool,
+    /// A broker that refuses a produce or fetch request names the current leader (KIP-951).
+    pub leader_hints: bool,
+    /// Groups are served by the coordinator of KIP-848, those of the classic protocol included.
+    pub coordinator_runtime: bool,
+    /// There is a feature kraft.version (KIP-853).
+    pub knows_version: bool,
+    /// It can be raised where `controller.quorum.voters` has said who votes (KAFKA-16538).
+    pub upgrades_version: bool,
+    /// Controllers can join the voters by themselves (KAFKA-19078).
+    pub auto_join: bool,
+    /// `min.insync.replicas` is capped at the replication factor, and the high watermark does not advance while the ISR is
+    /// smaller than that (KAFKA-15583).
+    pub guards_high_watermark: bool,
+    /// A leader rejects a fetch from an earlier incarnation of a follower (`Replica.updateFetchStateOrThrow`).
+    pub rejects_stale_fetches: bool,
+    /// Brokers report failed log directories, and the controller moves leadership away from them (KIP-858).
+    pub fails_over_log_dirs: bool,
+    /// A broker shuts down if it cannot report a failed log directory within `log.dir.failure.timeout.ms` (KIP-858).
+    pub log_dir_failure_deadline: bool,
+    /// The controller honours `unclean.leader.election.enable`. Earlier ones ignore it
+    /// (`ConfigurationControlManager.uncleanLeaderElectionEnabledForTopic`).
+    pub unclean_elections: bool,
+    /// Preferred leaders are elected periodically from the controller's activation (`registerElectPreferred`). Earlier
+    /// releases start the interval when a partition loses its preferred leader.
+    pub periodic_leader_balance: bool,
+    /// Replicas that have left such an ISR may lead (KIP-966). A new cluster has that since 4.1.
+    pub eligible_replicas: bool,
+    /// The controller looks eight times a session for brokers that are silent (KAFKA-17793); before, when the next session may be over.
+    pub samples_sessions: bool,
+    /// A session outlives a broker that has stopped cleanly: its next life is refused until then (KAFKA-19047). 4.4.0 still has it.
+    pub sessions_outlive_brokers: bool,
+    /// A heartbeat may take as long as lies between two, and a failed one is followed by the next at its time (KAFKA-19294). Before, it took
+    /// half a session, and pauses grew up to a whole one.
+    pub steady_heartbeats: bool,
+    /// A new controller begins sessions of fenced brokers, too: whoever starts then has to wait (KAFKA-19130).
+    pub fenced_have_sessions: bool,
+}
+
+impl Rules {
+    /// Those of a release.
+    pub fn of(release: Release) -> Self {
+        Self {
+            check_quorum: release.has("3.7.0"),
+            repeated_begin: release.has("3.9.0"),
+            pre_vote: release.has("4.0.0"),
+            fetch_from_any: release.has("3.9.0"),
+            full_wait: release.has("4.1.0"),
+            wake_on_high_watermark: release.has("4.1.0"),
+            leader_hints: release.has("3.7.0"),
+            coordinator_runtime: release.has("4.0.0"),
+            knows_version: release.has("3.9.0"),
+            upgrades_version: release.has("4.1.0"),
+            auto_join: release.has("4.2.0"),
+            guards_high_watermark: release.has(STRICT_MIN_ISR),
+            rejects_stale_fetches: release.has("3.7.0"),
+            fails_over_log_dirs: release.has("3.7.0"),
+            log_dir_failure_deadline: release.has("3.8.0"),
+            unclean_elections: release.has("3.9.0"),
+            periodic_leader_balance: release.has("4.0.0"),
+            eligible_replicas: release.has("4.1.0"),
+            samples_sessions: release.has("4.0.0"),
+            sessions_outlive_brokers: release.has("4.0.0"),
+            steady_heartbeats: release.has("3.9.2, 4.0.1"),
+            fenced_have_sessions: release.has("4.0.0") && !release.has("4.1.0"),
+        }
+    }
+}
+
+#[test]
+fn clients_have_the_defaults_of_their_release() {
+    use crate::kafka::config::RecoveryStrategy::{None, Rebootstrap};
+    let of = |name| {
+        let release = KraftRelease::parse(name).expect("listed");
+        (release.producer().metadata_recovery_strategy, release.consumer().metadata_recovery_strategy)
+    };
+    assert_eq!([of("3.9"), of("4.0.0")], [(None, None), (Rebootstrap, Rebootstrap)]);
+    let lingers = |name| KraftRelease::parse(name).expect("listed").producer().linger_ms;
+    assert_eq!([lingers("3.9"), lingers("4.0.0")], [0, 5]);
+}
+
+#[test]
+fn followers_and_mirrors_have_the_defects_of_their_release_in_this_mode_too() {
+    let has = |name, defect| KraftRelease::parse(name).expect("listed").defects().has(defect);
+    for (defect, with, without) in [
+        (Defect::StaleFetchAnswer, "4.0.0", "4.0.1"),
+        (Defect::RestartForgetsTranslation, "3.7.0", "3.7.1"),
+        (Defect::LostTasksForgotten, "3.6.0", "3.6.1"),
+    ] {
+        assert!(has(with, defect) && !has(without, defect), "{defect}");
+    }
+}

@@ -1,0 +1,12 @@
+//! Kafka's protocol messages, configuration properties, versions and metrics.
+
+pub mod by_partition;
+pub mod config;
+pub mod connect;
+pub mod group;
+pub mod inter_broker_protocol;
+pub mod kraft;
+pub mod metrics;
+pub mod protocol;
+pub mod release;
+pub mod znode;

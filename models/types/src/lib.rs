@@ -1,0 +1,23 @@
+//! Types shared by every other crate: ids, virtual time, random streams, the process interface, observations, and the
+//! protocols and configuration of Kafka and ZooKeeper.
+//!
+//! Start with [`process`], which defines a process as a state machine without I/O, then [`observation`], the events that
+//! processes expose to invariant checkers and reports.
+
+pub mod by_conn;
+pub mod defect;
+pub mod fingerprint;
+pub mod id;
+pub mod kafka;
+pub mod observation;
+pub mod options;
+pub mod ports;
+pub mod process;
+pub mod random;
+pub mod release;
+pub mod shared_log;
+pub mod shared_vec;
+pub mod sorted_map;
+pub mod sorted_set;
+pub mod time;
+pub mod zk;

@@ -1,0 +1,95 @@
+//! Time that producing applications spent blocked in `send()`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_scenario::deployment::ProcessKind;
+use faultline_types::id::ProcessId;
+use faultline_types::kafka::config::ProducerConfig;
+use faultline_types::observation::{Observation, Observed};
+use faultline_types::time::{Instant, Span};
+
+use super::cause::{Cause, CauseId, Symptom};
+use super::state::State;
+use super::{BlockedProducer, STALL};
+
+/// Follows the blocked calls of one cluster's producers.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Blocked {
+    /// Calls that have not returned: their start, and whether they wait for memory.
+    open: BTreeMap<ProcessId, (Instant, bool)>,
+    totals: BTreeMap<(ProcessId, bool), BlockedProducer>,
+    /// Producers that have had metadata since their start, and those that have blocked for metadata all the same.
+    had_metadata: BTreeSet<ProcessId>,
+    rebootstrapped: BTreeSet<ProcessId>,
+}
+
+impl Blocked {
+    pub(super) fn observe(&mut self, seen: &Observed, state: &State) {
+        let now = seen.at.max(state.start);
+        match seen.what {
+            Observation::Up => _ = self.had_metadata.remove(&seen.process),
+            Observation::SendOk { .. } => _ = self.had_metadata.insert(seen.process),
+            Observation::SendBlocked { for_memory } => {
+                self.open.insert(seen.process, (now, for_memory));
+                if !for_memory && self.had_metadata.contains(&seen.process) {
+                    self.rebootstrapped.insert(seen.process);
+                }
+            }
+            Observation::SendUnblocked { timed_out } => self.close(seen.process, now, timed_out, state),
+            Observation::Down { .. } | Observation::Pause => self.close(seen.process, now, false, state),
+            Observation::LastRead => self.close_all(now, state),
+            _ => {}
+        }
+    }
+
+    fn close_all(&mut self, now: Instant, state: &State) {
+        while let Some(producer) = self.open.keys().next().copied() {
+            self.close(producer, now.max(state.start), false, state);
+        }
+    }
+
+    fn close(&mut self, producer: ProcessId, now: Instant, timed_out: bool, state: &State) {
+        let Some((from, for_memory)) = self.open.remove(&producer) else { return };
+        let Some((of, _)) = producer_of(producer, state) else { return };
+        let none = BlockedProducer { producer, for_memory, from, total: Span::ZERO, timed_out: 0, unsent: 0 };
+        let sum = self.totals.entry((producer, for_memory)).or_insert(none);
+        sum.total += now - from;
+        sum.timed_out += u64::from(timed_out);
+        sum.unsent += (now - from).as_ns() / state.scenario.workload.interval(of).as_ns().max(1);
+    }
+
+    /// The producers that were blocked for at least [`STALL`] in all, and why.
+    pub(super) fn finish(mut self, now: Instant, state: &State) -> (Vec<BlockedProducer>, Vec<Cause>) {
+        self.close_all(now, state);
+        let all: Vec<_> = self.totals.into_values().filter(|sum| sum.total >= STALL).collect();
+        let worst = |for_memory| all.iter().filter(|sum| sum.for_memory == for_memory).max_by_key(|sum| sum.total);
+        let cause = |worst: &BlockedProducer| cause(worst, self.rebootstrapped.contains(&worst.producer), state);
+        let causes = [false, true].into_iter().filter_map(worst).filter_map(cause).collect();
+        (all, causes)
+    }
+}
+
+/// The number of producers that share the workload, and the options of this one.
+fn producer_of(process: ProcessId, state: &State) -> Option<(u32, &ProducerConfig)> {
+    match &state.deployment.process(process)?.kind {
+        ProcessKind::Producer { of, config, .. } => Some((*of, config)),
+        _ => None,
+    }
+}
+
+fn cause(blocked: &BlockedProducer, rebootstrapped: bool, state: &State) -> Option<Cause> {
+    let (name, (_, config)) = (state.name(blocked.producer), producer_of(blocked.producer, state)?);
+    let limit = config.max_block_ms;
+    let (id, why, fix) = if blocked.for_memory {
+        let why = format!("had filled buffer.memory={}", config.buffer_memory);
+        (CauseId::BufferFull, why, "Raise buffer.memory, or lower max.block.ms to fail sooner.")
+    } else if rebootstrapped {
+        let why = "reached no broker and dropped its metadata (metadata.recovery.strategy=rebootstrap)".to_owned();
+        let fix = "Lower max.block.ms to fail sooner, or set metadata.recovery.strategy=none to keep buffering.";
+        (CauseId::NoMetadata, why, fix)
+    } else {
+        (CauseId::NoMetadata, "had no metadata for its topic yet".to_owned(), "Lower max.block.ms to fail sooner.")
+    };
+    let text = format!("{name} {why}, so each send() blocked for up to max.block.ms={limit}.");
+    Some(Cause { duration: blocked.total, ..Cause::new(id, Symptom::WriteOutage, blocked.from, text).with_fix(fix) })
+}

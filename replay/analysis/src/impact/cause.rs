@@ -1,0 +1,187 @@
+//! Causes, as reports print them.
+
+use faultline_types::id::ClusterId;
+use faultline_types::time::{Instant, Span};
+use serde::{Serialize, Serializer};
+
+/// An effect that a cause explains. The order is that of severity.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Symptom {
+    /// An invariant was violated.
+    Violation,
+    /// Acknowledged records were lost.
+    LostRecords,
+    /// Consumers skipped records.
+    SkippedRecords,
+    /// Writes stalled, or no producer was running.
+    WriteOutage,
+    /// The cluster did not recover.
+    NoRecovery,
+    /// Sends failed.
+    FailedSends,
+    /// Two controllers were active.
+    SplitBrain,
+    /// Rebalances failed.
+    FailedRebalances,
+    /// No metadata could be committed.
+    MetadataStall,
+    /// Records were written twice.
+    Duplicates,
+    /// Records reached consumers late.
+    ConsumerDelay,
+}
+
+macro_rules! cause_ids {
+    ($($(#[$doc:meta])* $variant:ident = $word:literal,)*) => {
+        /// Kind of a cause. Its [word](Self::word) is the stable `id` in JSON.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        pub enum CauseId {
+            $($(#[$doc])* $variant,)*
+        }
+
+        impl CauseId {
+            /// All kinds.
+            pub const ALL: &[Self] = &[$(Self::$variant),*];
+
+            /// The id in JSON and in the manual.
+            pub fn word(self) -> &'static str {
+                match self {
+                    $(Self::$variant => $word,)*
+                }
+            }
+        }
+    };
+}
+
+cause_ids! {
+    /// No majority of the voters could reach each other.
+    NoQuorum = "no-quorum",
+    /// The replicas that a producer could reach were cut off from the majority of the voters.
+    MinoritySide = "minority-side",
+    /// Fewer replicas were reachable or in sync than `min.insync.replicas`.
+    MinIsr = "min-isr",
+    /// The leader rejected records because the producer's clock was too far from its own.
+    ClockSkew = "clock-skew",
+    /// A KRaft leader held the high watermark for a follower whose log directory had failed.
+    OfflineReplica = "offline-replica",
+    /// All replicas of a partition were down or on the other side of a network partition.
+    NoReplica = "no-replica",
+    /// A producer could reach no broker.
+    ClientIsolated = "client-isolated",
+    /// A leader that the producer could not reach kept its session, so no failover happened.
+    LeaderUnreachable = "leader-unreachable",
+    /// A leader could not reach the controller to shrink its ISR.
+    ControllerUnreachable = "controller-unreachable",
+    /// No in-sync replica was available for election.
+    NoIsrCandidate = "no-isr-candidate",
+    /// A failed leader had not been replaced yet.
+    Failover = "failover",
+    /// An unreachable follower had not left the ISR yet.
+    IsrShrink = "isr-shrink",
+    /// A controller or ZooKeeper leader was being elected.
+    Election = "election",
+    /// A producer was waiting for a former leader.
+    StaleLeader = "stale-leader",
+    /// A fault slowed or disturbed the network.
+    NetworkFault = "network-fault",
+    /// A disk was slow, full or failing.
+    DiskFault = "disk-fault",
+    /// Another fault disturbed a process or its host.
+    ProcessFault = "process-fault",
+    /// Connections had not been re-established after a fault.
+    Reconnect = "reconnect",
+    /// Writes stayed blocked although the faults had ended.
+    Stuck = "stuck",
+    /// The cluster did not keep up, without any fault.
+    Overload = "overload",
+    /// A client was not running.
+    ClientDown = "client-down",
+    /// `acks=0`.
+    AcksZero = "acks-0",
+    /// `acks=1`.
+    AcksOne = "acks-1",
+    /// `acks=all` with an ISR of one replica.
+    SingleInSyncReplica = "single-in-sync-replica",
+    /// A replica outside the ISR became leader.
+    UncleanElection = "unclean-election",
+    /// A leader had lost unflushed data.
+    UnflushedData = "unflushed-data",
+    /// A leader had lost its disk.
+    DiskLost = "disk-lost",
+    /// All replicas that held the records failed permanently.
+    ReplicasLost = "replicas-lost",
+    /// An in-sync replica became leader without committed records.
+    IncompleteLeader = "incomplete-leader",
+    /// Retention deleted records before they were read.
+    Retention = "retention",
+    /// A consumer without a valid offset jumped to the end of the log.
+    OffsetReset = "offset-reset",
+    /// A consumer's position was beyond a log truncation.
+    Truncation = "truncation",
+    /// A stall outlasted the producer's timeouts.
+    DeliveryTimeout = "delivery-timeout",
+    /// `send()` blocked because the producer had no metadata for the topic.
+    NoMetadata = "no-metadata",
+    /// `send()` blocked because `buffer.memory` was exhausted.
+    BufferFull = "buffer-full",
+    /// The producer did not retry an error.
+    SendError = "send-error",
+    /// A producer without idempotence retried.
+    NoIdempotence = "no-idempotence",
+    /// A controller did not know that it had been replaced.
+    StaleController = "stale-controller",
+    /// The coordinator could not store a group's assignment.
+    AssignmentNotStored = "assignment-not-stored",
+    /// A group was rebalancing, or waiting for a silent member.
+    Rebalance = "rebalance",
+    /// The replica that a consumer fetched from was unreachable or had stopped replicating.
+    FetchSource = "fetch-source",
+    /// The high watermark did not advance.
+    HighWatermark = "high-watermark",
+    /// A known bug of Kafka or ZooKeeper.
+    KnownDefect = "known-defect",
+    /// An invariant violation without a known bug.
+    Violation = "violation",
+    /// The cluster needs an operator.
+    NotRecovered = "not-recovered",
+}
+
+impl Serialize for CauseId {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.word())
+    }
+}
+
+/// A cause, taken from the state of the cluster while the effect lasted.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Cause {
+    /// Its kind.
+    pub id: CauseId,
+    /// One sentence with the names and settings of this run.
+    pub text: String,
+    /// The usual remedy, if there is one. It has not been simulated; `sim audit` does that.
+    pub fix: Option<String>,
+    /// The effect that it explains.
+    pub explains: Symptom,
+    /// The cluster in which it arose.
+    pub cluster: ClusterId,
+    /// Moment at which it first applied.
+    pub at: Instant,
+    /// Longest part of one stall that it explains; zero for other effects.
+    #[serde(rename = "duration_ns")]
+    pub duration: Span,
+}
+
+impl Cause {
+    /// A cause without a remedy or duration, in the first cluster.
+    pub fn new(id: CauseId, explains: Symptom, at: Instant, text: String) -> Self {
+        Self { id, text, fix: None, explains, cluster: ClusterId::default(), at, duration: Span::ZERO }
+    }
+
+    /// Adds the remedy.
+    #[must_use]
+    pub fn with_fix(self, fix: impl Into<String>) -> Self {
+        Self { fix: Some(fix.into()), ..self }
+    }
+}

@@ -1,0 +1,212 @@
+//! Failures of coordination: split brain, elections without a winner, and rebalances that do not complete.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_types::id::{ClusterId, Group, ProcessId};
+use faultline_types::observation::{GroupState, Observation, Observed, QuorumRole, ZkRole};
+use faultline_types::time::{Instant, Span};
+
+use super::MetadataStall;
+use super::cause::{Cause, CauseId, Symptom};
+use super::diagnosis::Diagnosis;
+use super::stall::{self, Samples, absent, quorum_name};
+use super::state::State;
+
+/// Shorter gaps in the metadata log are an ordinary election.
+const METADATA_STALL: Span = Span::from_secs(5);
+
+/// Follows controllers, voters and group coordinators.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Control {
+    /// Active controllers, the oldest first.
+    active: Vec<ProcessId>,
+    /// End of the committed metadata log, and the moment at which it last grew.
+    committed: (u64, Instant),
+    zookeeper_leaders: BTreeSet<ProcessId>,
+    /// ZooKeeper servers that won a vote and are gathering a quorum.
+    zookeeper_candidates: BTreeSet<ProcessId>,
+    /// Epochs of the metadata quorum that have a candidate and no leader so far.
+    leaderless_epochs: BTreeSet<i32>,
+    failed_zookeeper_elections: u64,
+    open: Option<OpenStall>,
+    stalls: Vec<(MetadataStall, Samples)>,
+    groups: BTreeMap<(Group, ProcessId), GroupState>,
+    rebalancing: BTreeSet<Group>,
+    failed_rebalances: u64,
+    causes: Vec<Cause>,
+}
+
+#[derive(Clone, Debug)]
+struct OpenStall {
+    from: Instant,
+    failed_before: u64,
+    samples: Samples,
+}
+
+/// Results of [`Control`].
+pub(super) struct Coordination {
+    pub(super) failed_elections: u64,
+    pub(super) failed_rebalances: u64,
+    pub(super) stalls: Vec<MetadataStall>,
+    pub(super) causes: Vec<Cause>,
+}
+
+impl Control {
+    /// Takes an observation after `state` has.
+    pub(super) fn observe(&mut self, seen: &Observed, state: &State) {
+        let process = seen.process;
+        match &seen.what {
+            Observation::ActiveController { active } => {
+                self.active.retain(|other| *other != process);
+                self.active.extend(active.then_some(process));
+                if let [stale, .., new] = self.active[..] {
+                    self.name_once(state, || split_brain(stale, new, state));
+                }
+            }
+            Observation::Down { .. } => {
+                self.active.retain(|other| *other != process);
+                self.zookeeper_candidates.remove(&process);
+                self.on_zookeeper_role(process, ZkRole::Looking, state);
+            }
+            Observation::ZkRole { role, .. } => self.on_zookeeper_role(process, *role, state),
+            Observation::QuorumRole { role: QuorumRole::Leader, epoch, end, .. } => {
+                self.leaderless_epochs.remove(epoch);
+                // A quorum that has lost its disks starts over at a lower offset.
+                self.committed.0 = self.committed.0.min(*end);
+            }
+            Observation::QuorumRole {
+                role: role @ (QuorumRole::Candidate | QuorumRole::Prospective), epoch, ..
+            } => {
+                self.begin_stall(self.committed.1, state);
+                if *role == QuorumRole::Candidate && seen.at >= state.start {
+                    self.leaderless_epochs.insert(*epoch);
+                }
+            }
+            Observation::MetadataCommitted { base_offset, records, .. } => {
+                let end = base_offset + records.len() as u64;
+                if end > self.committed.0 {
+                    self.committed = (end, seen.at);
+                    self.end_stall(seen.at);
+                }
+            }
+            Observation::GroupState { partition, group, state: new, .. } => {
+                let old = self.groups.insert((group.clone(), process), *new);
+                match new {
+                    GroupState::Stable | GroupState::Empty => _ = self.rebalancing.remove(group),
+                    _ => _ = self.rebalancing.insert(group.clone()),
+                }
+                let has_failed = old == Some(GroupState::CompletingRebalance) && *new == GroupState::PreparingRebalance;
+                if has_failed && seen.at >= state.start {
+                    self.failed_rebalances += 1;
+                    let in_sync = state.partitions.get(partition).map_or(usize::MAX, |partition| {
+                        partition.isr.iter().filter(|member| state.reaches(process, **member)).count()
+                    });
+                    self.name_once(state, || failed_rebalance(group, in_sync, state));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn on_zookeeper_role(&mut self, server: ProcessId, role: ZkRole, state: &State) {
+        match role {
+            ZkRole::Electing | ZkRole::Synchronizing => _ = self.zookeeper_candidates.insert(server),
+            ZkRole::Leading => {
+                self.zookeeper_candidates.remove(&server);
+                self.zookeeper_leaders.insert(server);
+                self.end_stall(state.now);
+            }
+            ZkRole::Looking | ZkRole::Following => {
+                let has_failed = self.zookeeper_candidates.remove(&server) && state.now >= state.start;
+                self.failed_zookeeper_elections += u64::from(has_failed);
+                if self.zookeeper_leaders.remove(&server) && self.zookeeper_leaders.is_empty() {
+                    self.begin_stall(state.now, state);
+                }
+            }
+        }
+    }
+
+    fn failed_elections(&self) -> u64 {
+        self.failed_zookeeper_elections + self.leaderless_epochs.len() as u64
+    }
+
+    fn begin_stall(&mut self, from: Instant, state: &State) {
+        let (from, failed_before) = (from.max(state.start), self.failed_elections());
+        self.open.get_or_insert(OpenStall { from, failed_before, samples: Samples::default() });
+    }
+
+    fn end_stall(&mut self, until: Instant) {
+        if let Some(OpenStall { from, failed_before, samples }) = self.open.take()
+            && until - from >= METADATA_STALL
+        {
+            let failed_elections = self.failed_elections().saturating_sub(failed_before);
+            self.stalls.push((MetadataStall { cluster: ClusterId::default(), from, until, failed_elections }, samples));
+        }
+    }
+
+    /// Keeps the first cause of each kind after the warm-up.
+    fn name_once(&mut self, state: &State, cause: impl FnOnce() -> Cause) {
+        let cause = cause();
+        if state.now >= state.start && !self.causes.iter().any(|known| known.id == cause.id) {
+            self.causes.push(cause);
+        }
+    }
+
+    pub(super) fn is_rebalancing(&self, group: &Group) -> bool {
+        self.rebalancing.contains(group)
+    }
+
+    pub(super) fn sample(&mut self, diagnosis: &Diagnosis, now: Instant) {
+        if let Some(open) = &mut self.open {
+            open.samples.add([diagnosis.metadata()], now);
+        }
+    }
+
+    pub(super) fn finish(mut self, now: Instant, cluster: ClusterId, state: &State) -> Coordination {
+        self.end_stall(now);
+        let failed_elections = self.failed_elections();
+        self.causes.extend(stall::causes(
+            self.stalls.iter().map(|(_, samples)| samples),
+            Symptom::MetadataStall,
+            state,
+        ));
+        Coordination {
+            failed_elections,
+            failed_rebalances: self.failed_rebalances,
+            stalls: self.stalls.into_iter().map(|(stall, _)| MetadataStall { cluster, ..stall }).collect(),
+            causes: self.causes,
+        }
+    }
+}
+
+fn split_brain(stale: ProcessId, new: ProcessId, state: &State) -> Cause {
+    let has_quorum = match state.is_kraft() {
+        true => state.votes(stale) >= state.majority(),
+        false => Diagnosis::new(state).has_session(stale),
+    };
+    let otherwise = match has_quorum {
+        true if state.is_kraft() => "had not yet learned of the new epoch".to_owned(),
+        true => "had not yet learned that it had lost the controller znode".to_owned(),
+        false => format!("was cut off from {}", quorum_name(state)),
+    };
+    let (stale, new, why) = (state.name(stale), state.name(new), absent(state.absent.get(&stale), &otherwise));
+    let text = format!("{stale} {why}, and still acted as controller when {new} was elected.");
+    Cause::new(CauseId::StaleController, Symptom::SplitBrain, state.now, text)
+}
+
+fn failed_rebalance(group: &Group, in_sync: usize, state: &State) -> Cause {
+    let cause = |id, text| Cause::new(id, Symptom::FailedRebalances, state.now, text);
+    let kafka = &state.scenario.cluster.kafka;
+    let min_isr = kafka.min_isr(kafka.brokers.first().map_or(1, |it| it.config.offsets_topic_replication_factor));
+    if in_sync >= min_isr as usize {
+        let text = format!("A rebalance of group {group} started over: a member joined, left or timed out during it.");
+        return cause(CauseId::Rebalance, text);
+    }
+    let text = format!(
+        "The coordinator could not store the assignment of group {group}: its __consumer_offsets partition had {} within reach, \
+         below min.insync.replicas={min_isr}.",
+        crate::story::many(in_sync as u64, "in-sync replica"),
+    );
+    cause(CauseId::AssignmentNotStored, text)
+        .with_fix("Keep min.insync.replicas below offsets.topic.replication.factor.")
+}

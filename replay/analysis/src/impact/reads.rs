@@ -1,0 +1,245 @@
+//! Delivery to consumers: delay and skipped records, per reader and partition.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_scenario::deployment::ProcessKind;
+use faultline_types::id::{ClusterId, ProcessId, TopicPartition, ValueId};
+use faultline_types::observation::{Observation, Observed};
+use faultline_types::time::Instant;
+
+use super::cause::{Cause, CauseId, Symptom};
+use super::diagnosis::Diagnosis;
+use super::stall::{self, Samples};
+use super::state::State;
+use super::{ReadStall, Reader, STALL, Skip};
+use crate::verdict::losses::Losses;
+
+/// Follows every reader's position in every partition.
+#[derive(Clone, Debug)]
+pub(super) struct Reads {
+    cluster: ClusterId,
+    /// Each consumer's index in `readers`.
+    consumers: BTreeMap<ProcessId, usize>,
+    readers: Vec<Reader>,
+    cursors: BTreeMap<(usize, TopicPartition), Cursor>,
+    logs: BTreeMap<TopicPartition, Log>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Log {
+    /// Record and moment of the latest acknowledgement at each offset.
+    acknowledged: BTreeMap<u64, (ValueId, Instant)>,
+    /// Highest log start offset of any replica.
+    start: u64,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Cursor {
+    /// The first position. Earlier records are not meant for this reader.
+    first: u64,
+    position: u64,
+    /// The next offset that has never been passed. It is above `position` while records are read again.
+    unread: u64,
+    consumer: ProcessId,
+    /// The broker that served the last poll.
+    source: Option<ProcessId>,
+    delivered: Vec<ValueId>,
+    jumps: Vec<Jump>,
+    /// The last moment at which a leader began with a log that ended below the position.
+    truncated: Option<Instant>,
+    stalls: Vec<ReadStall>,
+    samples: Samples,
+}
+
+/// The position moved forward without a delivery.
+#[derive(Clone, Copy, Debug)]
+struct Jump {
+    at: Instant,
+    from: u64,
+    to: u64,
+    cause: CauseId,
+}
+
+impl Reads {
+    pub(super) fn new(cluster: ClusterId, state: &State) -> Self {
+        let (mut consumers, mut readers) = (BTreeMap::new(), Vec::new());
+        for process in state.deployment.own() {
+            let ProcessKind::Consumer { group, .. } = &process.kind else { continue };
+            let reader = group.clone().map_or(Reader::Consumer(process.id), Reader::Group);
+            let index = readers.iter().position(|known| *known == reader).unwrap_or(readers.len());
+            readers.extend((index == readers.len()).then_some(reader));
+            consumers.insert(process.id, index);
+        }
+        Self { cluster, consumers, readers, cursors: BTreeMap::new(), logs: BTreeMap::new() }
+    }
+
+    pub(super) fn observe(&mut self, seen: &Observed, state: &State) {
+        match &seen.what {
+            Observation::SendOk { partition, value, offset: Some(offset), .. } if !self.readers.is_empty() => {
+                self.logs
+                    .entry(*partition)
+                    .or_default()
+                    .acknowledged
+                    .insert(*offset, (*value, seen.at.max(state.start)));
+            }
+            Observation::LogStart { partition, log_start } => {
+                let start = &mut self.logs.entry(*partition).or_default().start;
+                *start = (*start).max(*log_start);
+            }
+            Observation::LeaderBegin { partition, leo, .. } => {
+                for reader in 0..self.readers.len() {
+                    if let Some(cursor) = self.cursors.get_mut(&(reader, *partition)).filter(|it| it.position > *leo) {
+                        cursor.truncated = Some(seen.at);
+                    }
+                }
+            }
+            Observation::FirstPosition { partition, offset: to } | Observation::PositionReset { partition, to, .. } => {
+                self.advance(seen, *partition, *to, &[]);
+            }
+            Observation::Poll { partition, base_offset, values, replica } => {
+                if let Some(cursor) = self.advance(seen, *partition, *base_offset, values) {
+                    cursor.source = state.deployment.broker(*replica);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Moves a consumer to `offset` and delivers `values` from there.
+    fn advance(
+        &mut self,
+        seen: &Observed,
+        partition: TopicPartition,
+        offset: u64,
+        values: &[ValueId],
+    ) -> Option<&mut Cursor> {
+        let index = *self.consumers.get(&seen.process)?;
+        let new = || Cursor { first: offset, position: offset, unread: offset, ..Cursor::default() };
+        let cursor = self.cursors.entry((index, partition)).or_insert_with(new);
+        let log = self.logs.entry(partition).or_default();
+        let (from, end) = (cursor.unread, offset + values.len() as u64);
+        cursor.consumer = seen.process;
+        if offset > from {
+            // A member resumes from the committed offset, which may be below the last record read.
+            let invalid = if let Observation::PositionReset { from, .. } = seen.what { from } else { from };
+            let cause = if log.start > invalid { CauseId::Retention } else { CauseId::OffsetReset };
+            cursor.jumps.push(Jump { at: seen.at, from, to: offset, cause });
+        }
+        // Records that are read again are not late, and neither is a record that replaced a lost one at the same offset.
+        let delivered = from.checked_sub(offset).and_then(|index| values.get(index as usize));
+        if end > from
+            && let Some((value, since)) = log.acknowledged.get(&from)
+            && delivered.is_none_or(|delivered| delivered == value)
+        {
+            cursor.add_delay(self.cluster, &self.readers[index], partition, *since, seen.at);
+        }
+        cursor.delivered.extend(values);
+        (cursor.position, cursor.unread) = (end, from.max(end));
+        Some(cursor)
+    }
+
+    /// Diagnoses every reader that has left a record unread for [`STALL`].
+    pub(super) fn sample(&mut self, diagnosis: &Diagnosis, is_rebalancing: impl Fn(&Reader) -> bool, now: Instant) {
+        for ((reader, partition), cursor) in &mut self.cursors {
+            let oldest = self.logs.get(partition).and_then(|log| log.acknowledged.get(&cursor.unread));
+            if oldest.is_some_and(|(_, since)| now - *since >= STALL) {
+                let is_rebalancing = is_rebalancing(&self.readers[*reader]);
+                cursor.samples.add([diagnosis.read(cursor.consumer, cursor.source, *partition, is_rebalancing)], now);
+            }
+        }
+    }
+
+    /// Stalls, skips and their causes, for a run that ends `now`.
+    pub(super) fn finish(
+        mut self,
+        now: Instant,
+        losses: &Losses,
+        state: &State,
+    ) -> (Vec<ReadStall>, Vec<Skip>, Vec<Cause>) {
+        let mut skips = Vec::new();
+        for ((index, partition), cursor) in &mut self.cursors {
+            let (reader, log) = (&self.readers[*index], losses.final_log(*partition));
+            let is_running = self.consumers.iter().any(|(it, of)| of == index && state.is_running(*it));
+            let oldest = self.logs.get(partition).and_then(|log| log.acknowledged.get(&cursor.unread));
+            if let Some((value, since)) = oldest.filter(|_| is_running)
+                && log.contains(&(cursor.unread, *value))
+            {
+                cursor.add_delay(self.cluster, reader, *partition, *since, now);
+            }
+            for (offset, records, at, cause) in cursor.skipped(&log, now) {
+                let (cluster, reader, partition) = (self.cluster, reader.clone(), *partition);
+                skips.push(Skip { cluster, reader, partition, at, offset, records, cause });
+            }
+        }
+        let delayed = self.cursors.values().filter(|cursor| !cursor.stalls.is_empty());
+        let mut causes = stall::causes(delayed.map(|cursor| &cursor.samples), Symptom::ConsumerDelay, state);
+        let mut named = BTreeSet::new();
+        causes.extend(skips.iter().filter(|skip| named.insert(skip.cause)).map(|skip| skip_cause(skip, state)));
+        (self.cursors.into_values().flat_map(|cursor| cursor.stalls).collect(), skips, causes)
+    }
+}
+
+impl Cursor {
+    fn add_delay(
+        &mut self,
+        cluster: ClusterId,
+        reader: &Reader,
+        partition: TopicPartition,
+        from: Instant,
+        until: Instant,
+    ) {
+        let delay = until - from;
+        match self.stalls.last_mut() {
+            _ if delay < STALL => {}
+            Some(last) if from <= last.until => (last.until, last.delay) = (until, last.delay.max(delay)),
+            _ => {
+                let (reader, consumer) = (reader.clone(), self.consumer);
+                self.stalls.push(ReadStall { cluster, reader, consumer, partition, from, until, delay });
+            }
+        }
+    }
+
+    /// First offset, number, moment and cause of the records of `log` that were passed over, per jump.
+    fn skipped(&mut self, log: &[(u64, ValueId)], now: Instant) -> Vec<(u64, u64, Instant, CauseId)> {
+        self.delivered.sort_unstable();
+        let passed = log.iter().filter(|(offset, _)| (self.first..self.position).contains(offset));
+        let mut skipped: Vec<(u64, u64, Instant, CauseId)> = Vec::new();
+        for (offset, _) in passed.filter(|(_, value)| self.delivered.binary_search(value).is_err()) {
+            let jump = self.jumps.iter().rev().find(|jump| (jump.from..jump.to).contains(offset));
+            // Without a jump, the offset was read before a truncation put another record there.
+            let (at, cause) = jump.map_or((self.truncated.unwrap_or(now), CauseId::Truncation), |it| (it.at, it.cause));
+            match skipped.last_mut() {
+                Some((_, records, last_at, last_cause)) if (*last_at, *last_cause) == (at, cause) => *records += 1,
+                _ => skipped.push((*offset, 1, at, cause)),
+            }
+        }
+        skipped
+    }
+}
+
+fn skip_cause(skip: &Skip, state: &State) -> Cause {
+    let reader = skip.reader.name(&state.deployment);
+    let (text, fix) = match skip.cause {
+        CauseId::Retention => (
+            format!(
+                "Retention overtook {reader}: its offset had been deleted, so auto.offset.reset moved it past unread records."
+            ),
+            "Raise log.retention.ms and log.retention.bytes above the longest expected consumer outage.",
+        ),
+        CauseId::OffsetReset => (
+            format!(
+                "An offset reset moved {reader} past unread records: it had no valid offset, and auto.offset.reset=latest."
+            ),
+            "Set auto.offset.reset=earliest in the consumers.",
+        ),
+        _ => (
+            format!(
+                "The log of {} was truncated below the position of {reader}, which missed the records that were then written at \
+                 those offsets.",
+                skip.partition
+            ),
+            "Prevent the loss of committed records that led to the truncation.",
+        ),
+    };
+    Cause::new(skip.cause, Symptom::SkippedRecords, skip.at, text).with_fix(fix)
+}

@@ -1,0 +1,284 @@
+//! Feeds observations to the parts of the measurement, and assembles their results.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use faultline_invariants::{Law, Outcome};
+use faultline_scenario::Scenario;
+use faultline_scenario::deployment::ProcessKind;
+use faultline_types::id::{ClusterId, ProcessId, TopicPartition};
+use faultline_types::kafka::protocol::ErrorCode;
+use faultline_types::observation::{Observation, Observed};
+use faultline_types::time::{Instant, Span};
+
+use super::blocked::Blocked;
+use super::cause::{Cause, CauseId, Symptom};
+use super::clients::Clients;
+use super::control::Control;
+use super::diagnosis::{Diagnosis, Reason};
+use super::loss::LossCauses;
+use super::reads::Reads;
+use super::stall::{self, SAMPLE, Samples, absent};
+use super::state::State;
+use super::writes::Writes;
+use super::{Impact, Reader};
+use crate::story::apart::{Apart, combine};
+use crate::story::errors::{Errors, error_name};
+use crate::story::figures::Figures;
+use crate::verdict::judge::Judgement;
+
+/// Invariants that hold exactly if a stale controller, or a stale quorum behind it, changes nothing.
+const FENCING: [Law; 5] =
+    [Law::OnePerEpoch, Law::ZombieNoEffect, Law::StaleRequestRejected, Law::Leadership, Law::ElectionSafety];
+
+/// Measures the [`Impact`] of a run from its observations.
+#[derive(Clone, Debug)]
+pub struct Recorder {
+    clusters: Apart<Cluster>,
+    clients: Clients,
+}
+
+#[derive(Clone, Debug)]
+struct Cluster {
+    id: ClusterId,
+    state: State,
+    figures: Figures,
+    writes: Writes,
+    blocked: Blocked,
+    /// Diagnoses by producer, partition and start of the wait.
+    samples: BTreeMap<(ProcessId, TopicPartition, Instant), Samples>,
+    next_sample: Instant,
+    reads: Reads,
+    control: Control,
+    losses: LossCauses,
+    /// Moment, producer and error of the first failed send of each kind.
+    first_failures: Vec<(Instant, ProcessId, ErrorCode)>,
+    /// The producer that stopped last, with the predicate that says how.
+    stopped_producer: Option<(ProcessId, String)>,
+}
+
+impl Recorder {
+    /// A recorder for a run of `scenario`, before its first observation.
+    pub fn new(scenario: &Scenario) -> Self {
+        let (deployment, start) = (scenario.deployment(), Instant::ZERO + scenario.phases.warm_up);
+        let cluster = |id| {
+            let state = State::new(Arc::new(scenario.seen_from(id)), Arc::new(deployment.seen_from(id)), start);
+            Cluster {
+                id,
+                figures: Figures::new(start),
+                writes: Writes::new(start),
+                blocked: Blocked::default(),
+                samples: BTreeMap::new(),
+                next_sample: start,
+                reads: Reads::new(id, &state),
+                control: Control::default(),
+                losses: LossCauses::default(),
+                first_failures: Vec::new(),
+                stopped_producer: None,
+                state,
+            }
+        };
+        Self { clusters: Apart::new(&deployment, cluster), clients: Clients::new(scenario, &deployment, start) }
+    }
+
+    /// Takes an observation. They must come in the order of time.
+    pub fn observe(&mut self, seen: &Observed) {
+        self.clients.observe(seen);
+        self.clusters.show(seen, Cluster::observe);
+    }
+
+    /// The impact of a run that ended at `now`. `clusters` holds the result of each named cluster, and is empty if there is
+    /// only an unnamed one.
+    pub fn finish(self, now: Instant, judgement: &Judgement, clusters: &[(String, Judgement)]) -> Impact {
+        let judgement_of = |index: usize| clusters.get(index).map_or(judgement, |(_, judgement)| judgement);
+        let parts = self.clusters.into_all();
+        let each: Vec<_> =
+            parts.iter().enumerate().map(|(index, it)| it.figures.of(now, judgement_of(index))).collect();
+        let summary = combine(&each);
+        let (client_downtime, no_producer, unsent) = self.clients.finish(now);
+        let [no_controller, _, split_brain] = judgement.controllers;
+        let has_kafka = parts.iter().all(|part| part.state.scenario.cluster.has_kafka());
+        let mut impact = Impact {
+            availability_ppm: None,
+            summary,
+            clusters: if clusters.is_empty() { Vec::new() } else { each },
+            write_stalls: Vec::new(),
+            no_producer,
+            blocked_producers: Vec::new(),
+            client_downtime,
+            rejected_sends: Errors::default(),
+            indeterminate_sends: Errors::default(),
+            losses: Vec::new(),
+            duplicates: 0,
+            read_stalls: Vec::new(),
+            skips: Vec::new(),
+            failed_rebalances: 0,
+            failed_elections: 0,
+            metadata_stalls: Vec::new(),
+            no_controller: if has_kafka { no_controller } else { Span::ZERO },
+            split_brain,
+            stale_controller_fenced: is_fenced(judgement).filter(|_| split_brain > Span::ZERO),
+            replication: Vec::new(),
+            causes: Vec::new(),
+        };
+        parts.into_iter().for_each(|cluster| cluster.finish(now, &mut impact));
+        let unsent = unsent + impact.blocked_producers.iter().map(|blocked| blocked.unsent).sum::<u64>();
+        let counts = &impact.summary.counts;
+        impact.availability_ppm = (counts.acknowledged_promptly * 1_000_000).checked_div(counts.sent + unsent);
+        impact.write_stalls.sort_by_key(|stall| stall.from);
+        impact.read_stalls.sort_by_key(|stall| stall.from);
+        impact.metadata_stalls.sort_by_key(|stall| stall.from);
+        impact.skips.sort_by_key(|skip| skip.at);
+        // Two controllers within one instant are a handover.
+        impact.causes.retain(|cause| cause.explains != Symptom::SplitBrain || split_brain > Span::ZERO);
+        impact.causes.sort_by_key(|cause| (cause.explains, std::cmp::Reverse(cause.duration)));
+        impact
+    }
+}
+
+/// Whether stale controllers had no effect; `None` if that could not be checked.
+fn is_fenced(judgement: &Judgement) -> Option<bool> {
+    let reports = || judgement.reports.iter().filter(|report| FENCING.contains(&report.law));
+    if reports().any(|report| report.permitted > 0 || matches!(report.outcome, Outcome::Broken(_))) {
+        return Some(false);
+    }
+    let is_unchecked = |report: &&faultline_invariants::LawReport| matches!(report.outcome, Outcome::NotJudged(_));
+    let unchecked = |law| reports().filter(is_unchecked).any(|report| report.law == law);
+    (!unchecked(Law::ZombieNoEffect) || !unchecked(Law::ElectionSafety)).then_some(true)
+}
+
+impl Cluster {
+    fn observe(&mut self, seen: &Observed) {
+        while self.next_sample < seen.at {
+            self.sample(self.next_sample);
+            self.next_sample += SAMPLE;
+        }
+        let loss = self.figures.record(seen);
+        if matches!(seen.what, Observation::Append { .. } | Observation::HighWatermark { .. }) {
+            return;
+        }
+        self.losses.observe(seen, loss, &self.state);
+        self.state.observe(seen);
+        self.writes.observe(seen);
+        self.blocked.observe(seen, &self.state);
+        self.reads.observe(seen, &self.state);
+        self.control.observe(seen, &self.state);
+        match seen.what {
+            Observation::SendFail { error, .. } | Observation::SendUnknown { error, .. }
+                if seen.at >= self.state.start && !self.first_failures.iter().any(|(.., known)| *known == error) =>
+            {
+                self.first_failures.push((seen.at, seen.process, error));
+            }
+            Observation::Down { .. } | Observation::Pause if self.producer_config(seen.process).is_some() => {
+                self.stopped_producer = Some((seen.process, absent(self.state.absent.get(&seen.process), "")));
+            }
+            _ => {}
+        }
+    }
+
+    fn producer_config(&self, process: ProcessId) -> Option<&faultline_types::kafka::config::ProducerConfig> {
+        match &self.state.deployment.process(process)?.kind {
+            ProcessKind::Producer { config, .. } => Some(config),
+            _ => None,
+        }
+    }
+
+    fn sample(&mut self, now: Instant) {
+        self.state.now = now;
+        let diagnosis = Diagnosis::new(&self.state);
+        for (producer, partition, since) in self.writes.open().filter(|(.., since)| now - *since >= SAMPLE / 2) {
+            let samples = self.samples.entry((producer, partition, since)).or_default();
+            samples.add(diagnosis.write(producer, partition, since), now);
+        }
+        let control = &self.control;
+        let is_rebalancing = |reader: &Reader| matches!(reader, Reader::Group(group) if control.is_rebalancing(group));
+        self.reads.sample(&diagnosis, is_rebalancing, now);
+        self.control.sample(&diagnosis, now);
+    }
+
+    fn finish(mut self, now: Instant, impact: &mut Impact) {
+        while self.next_sample <= now {
+            self.sample(self.next_sample);
+            self.next_sample += SAMPLE;
+        }
+        let (rejected, indeterminate) = self.figures.failed_sends();
+        impact.rejected_sends.merge(rejected);
+        impact.indeterminate_sends.merge(indeterminate);
+        let duplicates = self.figures.losses().duplicates();
+        impact.duplicates += duplicates;
+        let mut causes = self.client_causes(impact, duplicates, now);
+
+        let state = &self.state;
+        let mut stalls = self.writes.finish(now);
+        let key = |stall: &super::WriteStall| (stall.producer, stall.partition, stall.from);
+        let samples = stalls.iter().filter_map(|stall| self.samples.get(&key(stall)));
+        causes.extend(stall::causes(samples, Symptom::WriteOutage, state));
+        let (blocked, blocked_causes) = self.blocked.finish(now, state);
+        for stall in &mut stalls {
+            let main = self.samples.get(&key(stall)).map(Samples::main).unwrap_or_default();
+            stall.causes = main.into_iter().map(|(reason, ..)| reason.id()).collect();
+            // A partition that only waited for the producer to return from `send()` has no samples.
+            if stall.causes.is_empty() {
+                let own = blocked.iter().filter(|it| it.producer == stall.producer);
+                stall.causes =
+                    own.map(|it| if it.for_memory { CauseId::BufferFull } else { CauseId::NoMetadata }).collect();
+            }
+        }
+        impact.write_stalls.extend(stalls);
+        impact.blocked_producers.extend(blocked);
+        causes.extend(blocked_causes);
+
+        let (losses, loss_causes) = self.losses.finish(self.figures.losses(), self.id, state);
+        impact.losses.extend(losses);
+        let (read_stalls, skips, read_causes) = self.reads.finish(now, self.figures.losses(), state);
+        impact.read_stalls.extend(read_stalls);
+        impact.skips.extend(skips);
+        let coordination = self.control.finish(now, self.id, state);
+        impact.failed_elections += coordination.failed_elections;
+        impact.failed_rebalances += coordination.failed_rebalances;
+        impact.metadata_stalls.extend(coordination.stalls);
+        impact.replication.push(state.replication(now));
+
+        let all = [causes, loss_causes, read_causes, coordination.causes].into_iter().flatten();
+        impact.causes.extend(all.map(|cause| Cause { cluster: self.id, ..cause }));
+    }
+
+    /// Causes that lie in the producers: their downtime, timeouts and retries.
+    fn client_causes(&self, impact: &Impact, duplicates: u64, now: Instant) -> Vec<Cause> {
+        let mut causes = Vec::new();
+        let idle = impact.no_producer.iter().filter(|period| period.cluster == self.id);
+        if let Some(period) = idle.max_by_key(|period| period.until - period.from)
+            && let Some((producer, how)) = &self.stopped_producer
+        {
+            let text = format!("{} {how}, and no other producer was running.", self.state.name(*producer));
+            let cause = Cause::new(CauseId::ClientDown, Symptom::WriteOutage, period.from, text);
+            causes.push(Cause { duration: period.until - period.from, ..cause });
+        }
+        let (rejected, indeterminate) = self.figures.failed_sends();
+        let is_counted = |error: ErrorCode| rejected.of(error) + indeterminate.of(error) > 0;
+        for (at, producer, error) in self.first_failures.iter().copied().filter(|(.., error)| is_counted(*error)) {
+            let Some(config) = self.producer_config(producer) else { continue };
+            let (name, cause) = (self.state.name(producer), |id, text| Cause::new(id, Symptom::FailedSends, at, text));
+            causes.push(match error {
+                ErrorCode::RequestTimedOut if config.retries > 0 => {
+                    let (delivery, block) = (config.delivery_timeout_ms, config.max_block_ms);
+                    let text = format!("The stall outlasted the timeouts of {name} (delivery.timeout.ms={delivery}, max.block.ms={block}).");
+                    cause(CauseId::DeliveryTimeout, text)
+                }
+                ErrorCode::InvalidTimestamp => Reason::ClockSkew { producer }.cause(Symptom::FailedSends, at, &self.state),
+                _ if config.retries < i32::MAX.unsigned_abs() => {
+                    let text = format!("{name} gave up on {} (retries={}).", error_name(error), config.retries);
+                    cause(CauseId::SendError, text).with_fix("Leave retries at its default and bound sends with delivery.timeout.ms.")
+                }
+                _ => cause(CauseId::SendError, format!("{name} failed sends with {}.", error_name(error))),
+            });
+        }
+        let producers = &self.state.scenario.workload.producers;
+        if duplicates > 0 && producers.iter().any(|group| !group.config.enable_idempotence) {
+            let text = "enable.idempotence=false: a producer retried batches that the leader had already appended.";
+            let cause = Cause::new(CauseId::NoIdempotence, Symptom::Duplicates, now, text.to_owned());
+            causes.push(cause.with_fix("Set enable.idempotence=true and acks=all in the producers."));
+        }
+        causes
+    }
+}

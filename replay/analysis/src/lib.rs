@@ -1,0 +1,7 @@
+//! Turns the observations of a run into results: the verdict, the impact on clients and its causes, and the timeline.
+//!
+//! This crate reads observations only and never sees the engine, so it serves simulated runs and real hosts alike.
+
+pub mod impact;
+pub mod story;
+pub mod verdict;

@@ -1,0 +1,49 @@
+//! The faults that are active at a moment.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_types::id::FaultId;
+
+/// A value for each active fault.
+///
+/// A fault without duration, such as a failover by an operator, is observed to end before it begins, and is never active.
+#[derive(Clone, Debug)]
+pub(crate) struct ActiveFaults<T> {
+    active: BTreeMap<FaultId, T>,
+    ended: BTreeSet<FaultId>,
+}
+
+impl<T> Default for ActiveFaults<T> {
+    fn default() -> Self {
+        Self { active: BTreeMap::new(), ended: BTreeSet::new() }
+    }
+}
+
+impl<T> ActiveFaults<T> {
+    pub(crate) fn begin(&mut self, fault: FaultId, value: T) {
+        if !self.ended.remove(&fault) {
+            self.active.insert(fault, value);
+        }
+    }
+
+    /// Returns whether the fault was active.
+    pub(crate) fn end(&mut self, fault: FaultId) -> bool {
+        let was_active = self.active.remove(&fault).is_some();
+        self.ended.extend((!was_active).then_some(fault));
+        was_active
+    }
+
+    pub(crate) fn values(&self) -> impl Iterator<Item = &T> {
+        self.active.values()
+    }
+}
+
+#[test]
+fn a_fault_without_duration_is_never_active() {
+    let mut faults = ActiveFaults::default();
+    assert!(!faults.end(FaultId(0)));
+    faults.begin(FaultId(0), "instant");
+    faults.begin(FaultId(1), "lasting");
+    assert_eq!(faults.values().collect::<Vec<_>>(), [&"lasting"]);
+    assert!(faults.end(FaultId(1)));
+}

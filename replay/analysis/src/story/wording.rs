@@ -1,0 +1,317 @@
+//! The text of timeline events.
+
+use faultline_types::id::ProcessId;
+use faultline_types::kafka::kraft::voters::{VoterChange, VoterChangeEnd};
+use faultline_types::observation::{DownCause, Observation, RemovalReason};
+use faultline_types::process::DiskError;
+
+use super::event::{Event, GroupChange, Missing, PartitionChange, ProcessChange};
+use super::names::Names;
+use super::{about, many, mirrors};
+use crate::impact::CauseId;
+
+/// The topic for the margin, and the text.
+pub(super) fn describe(event: &Event, names: &Names) -> (&'static str, String) {
+    let name = |process: &ProcessId| names.process(*process);
+    match event {
+        Event::Observed { process, observation } => observed(&name(process), observation),
+        Event::FaultsEnded { faults } => ("fault", format!("{} {}", list(faults), verb(faults.len(), "ends", "end"))),
+        Event::Processes { change, processes } => process_change(*change, &names.list(processes), processes.len()),
+        Event::Fencing { fenced, brokers } => {
+            let brokers = list(brokers.iter().map(|id| format!("broker {id}")));
+            ("controller", format!("{}: {brokers}", if *fenced { "fenced" } else { "unfenced" }))
+        }
+        Event::SessionsExpiring { leader, sessions, owners } => {
+            let sessions = match owners.len() == *sessions {
+                true => format!("the {} of {}", verb(*sessions, "session", "sessions"), names.list(owners)),
+                false => many(*sessions as u64, "session"),
+            };
+            ("session", format!("{} proposes to expire {sessions}", name(leader)))
+        }
+        Event::ZooKeeperLeaderLost { leader } => ("zookeeper", format!("{} no longer leads", name(leader))),
+        Event::ZooKeeperWritesResumed { client, after } => {
+            ("clients", format!("{} writes to ZooKeeper again, after {}", name(client), about(*after)))
+        }
+        Event::Controllers { active, elected } => {
+            let elected =
+                elected.map_or_else(String::new, |(it, epoch)| format!("{} is elected, epoch {epoch}; ", name(&it)));
+            let who = if active.is_empty() { String::new() } else { format!(" ({})", names.list(active)) };
+            let split = if active.len() > 1 { ": split brain" } else { "" };
+            ("controller", format!("{elected}ActiveControllerCount is {}{who}{split}", active.len()))
+        }
+        Event::Voters { voters } => {
+            let majority = voters.len() / 2 + 1;
+            (
+                "controller",
+                format!("voters of the metadata quorum are {} now; {majority} of them are a majority", list(voters)),
+            )
+        }
+        Event::StaleRequests { brokers, requests, controller, epoch } => {
+            let (who, rejects) = (names.list(brokers), verb(brokers.len(), "rejects", "reject"));
+            let requests = many(*requests, "stale request");
+            ("controller", format!("{who} {rejects} {requests} (from broker {controller}, epoch {epoch})"))
+        }
+        Event::MetadataStalled { duration, failed_elections } => {
+            let elections = match failed_elections {
+                0 => "no candidate gets a majority".to_owned(),
+                count => format!("{} without a winner", many(*count, "election")),
+            };
+            (
+                "quorum",
+                format!("no metadata is committed for {}: voters stand for election, {elections}", about(*duration)),
+            )
+        }
+        Event::Partitions { change, first, partitions, brokers } => {
+            let (topic, [one, several], example) = partition_change(change, names);
+            let (who, does) = (names.list(brokers), verb(brokers.len(), one, several));
+            let more = if *partitions > 1 { ", ..." } else { "" };
+            (topic, format!("{who} {does} {} ({first} {example}{more})", many(*partitions as u64, "partition")))
+        }
+        Event::RecordsMissing { how, records, first, partitions } => {
+            let of = if *partitions == 1 { first.to_string() } else { many(*partitions as u64, "partition") };
+            let records = many(*records, "acknowledged record");
+            let text = match how {
+                Missing::NewLeader(it) => format!("{records} lost: {} became leader of {of} without them", name(it)),
+                Missing::StaleLeader(it) => {
+                    format!("{records} lost: {} is a stale leader of {of} and still acknowledges", name(it))
+                }
+                Missing::Late => format!("{records} of {of} lost: their leader had been replaced"),
+            };
+            ("LOSS", text)
+        }
+        Event::SendsFailed { producer, indeterminate, errors } => {
+            let outcome = if *indeterminate { "failed with an indeterminate outcome" } else { "failed" };
+            ("clients", format!("{} of {} {outcome} ({errors})", many(errors.count(), "send"), name(producer)))
+        }
+        Event::WritesStalled { producers, partitions, of, longest } => {
+            let (who, of) = (names.list(producers), many(*of as u64, "partition"));
+            ("clients", format!("{who} cannot write to {partitions} of {of}, for up to {}", about(*longest)))
+        }
+        Event::StallsEnded { resumed: true } => {
+            ("clients", "all running producers can write to all partitions again".to_owned())
+        }
+        Event::StallsEnded { resumed: false } => {
+            ("clients", "writes had not resumed when the producers stopped".to_owned())
+        }
+        Event::NoProducer { duration } => ("clients", format!("no producer is running for {}", about(*duration))),
+        Event::Group { group, change } => ("group", format!("{group}{}", group_change(change, names))),
+        Event::RecordsSkipped { reader, records, partitions, cause } => {
+            let why = match cause {
+                CauseId::Retention => "offset reset, since retention had deleted its position",
+                CauseId::OffsetReset => "offset reset to the end of the log",
+                _ => "the log was truncated below its position",
+            };
+            let (records, partitions) = (many(*records, "record"), many(*partitions as u64, "partition"));
+            ("SKIP", format!("{reader} skips {records} of {partitions}: {why}"))
+        }
+        Event::MirrorLagging { mirror, records, age } => {
+            ("mirror", format!("{mirror} falls behind, by up to {} or {}", many(*records, "record"), about(*age)))
+        }
+        Event::MirrorCaughtUp { mirror, after } => {
+            ("mirror", format!("{mirror} has caught up, after {}", about(*after)))
+        }
+        Event::Cause { text, .. } => ("cause", text.to_string()),
+        Event::Repeated { lines, times } => {
+            let what = if *lines == 1 { "the same".to_owned() } else { format!("these {lines} lines") };
+            ("again", format!("{what} {times} more {}", verb(*times, "time", "times")))
+        }
+    }
+}
+
+fn process_change(change: ProcessChange, who: &str, count: usize) -> (&'static str, String) {
+    let act = |one, several, rest: &str| ("process", format!("{who} {}{rest}", verb(count, one, several)));
+    match change {
+        ProcessChange::Killed => act("is killed", "are killed", ""),
+        ProcessChange::KilledWithLoss => act("is killed", "are killed", UNFLUSHED),
+        ProcessChange::PowerLoss => act("loses power", "lose power", ""),
+        ProcessChange::PowerLossWithLoss => act("loses power", "lose power", UNFLUSHED),
+        ProcessChange::DiskLost => act("is killed, and its disk is gone", "are killed, and their disks are gone", ""),
+        ProcessChange::Restarted => act("restarts", "restart", ""),
+        ProcessChange::Registered => ("registered", who.to_owned()),
+        ProcessChange::Looking => ("zookeeper", format!("looking for a leader: {who}")),
+        ProcessChange::Following => ("zookeeper", format!("following: {who}")),
+        ProcessChange::Connected => ("session", format!("connected: {who}")),
+        ProcessChange::Disconnected => ("session", format!("disconnected: {who}")),
+        ProcessChange::SessionExpired => ("session", format!("EXPIRED: {who}")),
+    }
+}
+
+const UNFLUSHED: &str = "; unflushed data is lost";
+
+/// Topic, verb in singular and plural, and the details of the first partition.
+fn partition_change(change: &PartitionChange, names: &Names) -> (&'static str, [&'static str; 2], String) {
+    let members = |isr: &[_]| format!("to [{}]", list(isr).replace(' ', ""));
+    match change {
+        PartitionChange::LeaderMoved { from, to } => {
+            ("leaders", ["takes over", "take over"], format!("from {} to {}", names.process(*from), names.process(*to)))
+        }
+        PartitionChange::IsrShrunk { isr } => ("isr", ["shrinks the ISR of", "shrink the ISR of"], members(isr)),
+        PartitionChange::IsrExpanded { isr } => ("isr", ["expands the ISR of", "expand the ISR of"], members(isr)),
+        PartitionChange::Truncated { from, to } => {
+            ("log", ["truncates", "truncate"], format!("from offset {from} to {to}"))
+        }
+        PartitionChange::UnflushedLost { from, to } => {
+            ("log", ["lost unflushed records of"; 2], format!("from offset {from} to {to}"))
+        }
+    }
+}
+
+/// The text after the group's name.
+fn group_change(change: &GroupChange, names: &Names) -> String {
+    match change {
+        GroupChange::CoordinatorLost { coordinator } => {
+            format!(" has lost its coordinator, {}", names.process(*coordinator))
+        }
+        GroupChange::CommitsFailed { errors } => format!(": {} failed ({errors})", many(errors.count(), "commit")),
+        GroupChange::CommitsResumed { after } => format!(" commits again, after {}", about(*after)),
+        GroupChange::Lagging { records } => format!(" falls behind, by up to {}", many(*records, "record")),
+        GroupChange::LagEnded { after, skipped: false } => format!(" has caught up, after {}", about(*after)),
+        GroupChange::LagEnded { after, skipped: true } => {
+            format!(" is at the end of the log again after {}, but only by skipping records", about(*after))
+        }
+        GroupChange::StillLagging { after } => {
+            format!(" is still behind at the end of the run, after {}", about(*after))
+        }
+    }
+}
+
+fn observed(who: &str, what: &Observation) -> (&'static str, String) {
+    let known = process(who, what).or_else(|| controller(who, what)).or_else(|| group(who, what));
+    let mirror = || mirrors::line(who, what).map(|text| ("mirror", text));
+    known.or_else(mirror).unwrap_or_else(|| ("process", format!("{who}: {what:?}")))
+}
+
+fn process(who: &str, what: &Observation) -> Option<(&'static str, String)> {
+    Some(match what {
+        Observation::FaultBegin { fault, text, .. } => ("fault", format!("{fault} begins: {text}")),
+        Observation::Pause => ("process", format!("{who} is paused")),
+        Observation::Resume => ("process", format!("{who} resumes")),
+        Observation::Down { lossy, cause: DownCause::Exited(reason) } => {
+            ("process", format!("{who} exits: {reason}{}", if *lossy { UNFLUSHED } else { "" }))
+        }
+        Observation::RegistrationFailed { broker, reason } => {
+            ("registered", format!("broker {broker} failed to register ({reason})"))
+        }
+        Observation::ControlledShutdownBegin => {
+            ("process", format!("{who} receives SIGTERM and requests a controlled shutdown"))
+        }
+        Observation::ControlledShutdownEnd { attempt, remaining } => {
+            let outcome = match remaining {
+                Some(0) => "has handed over all its partitions".to_owned(),
+                Some(count) => format!("still leads {}", many(u64::from(*count), "partition")),
+                None => "had no answer from a controller".to_owned(),
+            };
+            ("process", format!("{who} {outcome} (controlled shutdown, attempt {attempt})"))
+        }
+        Observation::LogsClosed { clean, bytes } => {
+            let how =
+                if *clean { "flushed its logs and marked them clean" } else { "could NOT close its logs cleanly" };
+            ("log", format!("{who} {how} ({})", size(*bytes)))
+        }
+        Observation::LogRecoveryBegin { dir, logs, bytes } => {
+            let logs = many(u64::from(*logs), "log");
+            ("log", format!("{who} was not stopped cleanly: recovers {logs} of directory {dir}, {}", size(*bytes)))
+        }
+        Observation::LogRecoveryEnd { dir, bytes } => {
+            ("log", format!("{who} has recovered directory {dir}, {}", size(*bytes)))
+        }
+        Observation::LogDirOffline { dir, partitions, error } => {
+            let why = match error {
+                DiskError::Full => "no space left on device",
+                DiskError::Io => "input/output error",
+            };
+            ("log", format!("{who} loses log directory {dir} with {}: {why}", many(u64::from(*partitions), "replica")))
+        }
+        _ => return None,
+    })
+}
+
+fn controller(who: &str, what: &Observation) -> Option<(&'static str, String)> {
+    let text = match what {
+        Observation::ZkRole { epoch, .. } => {
+            return Some(("zookeeper", format!("{who} leads the ensemble, epoch {epoch}")));
+        }
+        Observation::ControllersSeen { site, sum, reached } => {
+            let reached = many(u64::from(*reached), "server");
+            return Some(("monitor", format!("ActiveControllerCount seen from {site} is {sum} ({reached} reachable)")));
+        }
+        Observation::ControllerBegin { epoch } => format!("{who} is elected, epoch {epoch}"),
+        Observation::ControllerReady { epoch } => format!("{who} has taken over, epoch {epoch}"),
+        Observation::QuorumRole { epoch, .. } => {
+            format!("{who} resigns as leader of the metadata quorum, epoch {epoch}")
+        }
+        Observation::QuorumDiskReplaced { votes } => {
+            let meaning = match votes {
+                true => "it votes as before, and remembers neither its votes nor any metadata",
+                false => "it has no vote until it is removed from the voters and added again",
+            };
+            format!("{who} came back without its disk: {meaning}")
+        }
+        Observation::MetadataSnapshotLoaded { from: 0, end, .. } => {
+            format!("{who} has no metadata, and loads a snapshot of {}", many(*end, "record"))
+        }
+        Observation::MetadataSnapshotLoaded { from, end, .. } => {
+            format!("{who} has the first {} of the metadata log, and loads a snapshot of {end}", many(*from, "record"))
+        }
+        Observation::KraftVersionUpgrade { end: VoterChangeEnd::Done } => {
+            "kraft.version is 1: voters can be added and removed, and a vote belongs to a disk".to_owned()
+        }
+        Observation::KraftVersionUpgrade { end } => format!("kraft.version stays 0: {}", end.reason()),
+        Observation::QuorumVoterChange { change, end } => {
+            let node = change.replica().node;
+            let what = match change {
+                VoterChange::Add(_) => format!("add controller {node} to its voters"),
+                VoterChange::Remove(_) => format!("remove controller {node} from its voters"),
+            };
+            match end {
+                VoterChangeEnd::Done => format!("the metadata quorum agrees to {what}"),
+                _ => format!("the metadata quorum does not {what}: {}", end.reason()),
+            }
+        }
+        _ => return None,
+    };
+    Some(("controller", text))
+}
+
+fn group(who: &str, what: &Observation) -> Option<(&'static str, String)> {
+    let text = match what {
+        Observation::CoordinatorLoaded { partition, leader_epoch, groups, offsets } => {
+            let (groups, offsets) = (many((*groups).into(), "group"), many((*offsets).into(), "committed offset"));
+            format!("{who} coordinates {partition} from epoch {leader_epoch} on: {groups} with {offsets}")
+        }
+        Observation::GroupState { group, generation, members, .. } => {
+            format!("{group} rebalances at {who}: generation {generation}, {}", many((*members).into(), "member"))
+        }
+        Observation::GroupAssigned { group, generation, assignment } => {
+            format!("{group} is stable at {who}: generation {generation}, {}", many(assignment.len() as u64, "member"))
+        }
+        Observation::MemberRemoved { group, member, reason, .. } => {
+            let why = match reason {
+                RemovalReason::SessionTimeout => "its session timed out",
+                RemovalReason::NotRejoined => "it did not rejoin in time",
+                RemovalReason::NotSynced => "it sent no SyncGroup in time",
+                RemovalReason::Left => "it left",
+            };
+            format!("{group} loses {member} at {who}: {why}")
+        }
+        _ => return None,
+    };
+    Some(("group", text))
+}
+
+fn verb(count: usize, one: &'static str, several: &'static str) -> &'static str {
+    if count == 1 { one } else { several }
+}
+
+fn list<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
+    items.into_iter().map(|item| item.to_string()).collect::<Vec<_>>().join(", ")
+}
+
+/// A size with one decimal and an SI unit.
+fn size(bytes: u64) -> String {
+    let unit = [("GB", 1_000_000_000), ("MB", 1_000_000), ("kB", 1_000)].into_iter().find(|(_, unit)| bytes >= *unit);
+    match unit {
+        Some((name, unit)) => format!("{}.{} {name}", bytes / unit, bytes % unit * 10 / unit),
+        None => format!("{bytes} B"),
+    }
+}

@@ -1,0 +1,151 @@
+//! How producers are served at each moment: from what became of the records that they were handed shortly before.
+
+use std::collections::VecDeque;
+
+use faultline_scenario::expect::Level;
+use faultline_types::observation::Observation;
+use faultline_types::time::{Instant, Span};
+
+/// What was handed over within one second.
+#[derive(Clone, Debug, Default)]
+struct Second {
+    sent: u64,
+    /// How long each acknowledged record took.
+    took: Vec<Span>,
+}
+
+/// Records by the second in which producers were handed them.
+#[derive(Clone, Debug)]
+pub(super) struct Answers {
+    /// For how long they are kept.
+    keep: usize,
+    /// The second of the first that is kept.
+    first: u64,
+    seconds: VecDeque<Second>,
+}
+
+const SECOND: Span = Span::from_secs(1);
+
+impl Answers {
+    /// Answers questions about as much time as `longest`.
+    pub(super) fn new(longest: Span) -> Self {
+        let keep = longest.as_ns().div_ceil(SECOND.as_ns()) + 2;
+        Self { keep: usize::try_from(keep).unwrap_or(usize::MAX), first: 0, seconds: VecDeque::new() }
+    }
+
+    /// Takes an observation.
+    pub(super) fn observe(&mut self, at: Instant, what: &Observation) {
+        match what {
+            Observation::Send { .. } => {
+                if let Some(second) = self.second(at) {
+                    second.sent += 1;
+                }
+            }
+            Observation::SendOk { latency, .. } => {
+                let sent = Instant::ZERO + (at - Instant::ZERO).saturating_sub(*latency);
+                if let Some(second) = self.second(sent) {
+                    second.took.push(*latency);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// The second of a moment; `None` if that is too long ago.
+    fn second(&mut self, at: Instant) -> Option<&mut Second> {
+        let number = number(at);
+        while self.first + self.seconds.len() as u64 <= number {
+            self.seconds.push_back(Second::default());
+            if self.seconds.len() > self.keep {
+                self.seconds.pop_front();
+                self.first += 1;
+            }
+        }
+        self.seconds.get_mut(usize::try_from(number.checked_sub(self.first)?).ok()?)
+    }
+
+    /// The value of a level at `now`, a whole second, from the records of so much time before; `None` if there was none.
+    pub(super) fn level(&self, level: Level, over: Span, now: Instant) -> Option<u64> {
+        // Whether a record was answered within a second is known a second later.
+        let end = if level == Level::Availability { now - SECOND.min(now - Instant::ZERO) } else { now };
+        let begin = number(end).saturating_sub(over.as_ns() / SECOND.as_ns());
+        let within = |second: &u64| (begin..number(end)).contains(second);
+        let seconds = (self.first..).zip(&self.seconds).filter(|(second, _)| within(second));
+        let sent: u64 = seconds.clone().map(|(_, second)| second.sent).sum();
+        let percent = match level {
+            Level::Availability => {
+                let promptly = |second: &Second| second.took.iter().filter(|took| **took <= SECOND).count() as u64;
+                let prompt: u64 = seconds.map(|(_, second)| promptly(second)).sum();
+                return (prompt * 1_000_000).checked_div(sent);
+            }
+            Level::LatencyP50 => 50,
+            Level::LatencyP95 => 95,
+            Level::LatencyP99 => 99,
+        };
+        let mut all: Vec<Span> = Vec::with_capacity(usize::try_from(sent).unwrap_or_default());
+        for (number, second) in seconds {
+            all.extend(&second.took);
+            let waiting = second.sent.saturating_sub(second.took.len() as u64);
+            // They are at least so old.
+            let age = now.since(Instant::ZERO + SECOND * (number + 1));
+            all.extend((0..waiting).map(|_| age));
+        }
+        let rank = (all.len() * percent).div_ceil(100).checked_sub(1)?;
+        Some(all.select_nth_unstable(rank).1.as_ns())
+    }
+}
+
+fn number(at: Instant) -> u64 {
+    (at - Instant::ZERO).as_ns() / SECOND.as_ns()
+}
+
+#[cfg(test)]
+mod tests {
+    use faultline_types::id::{Topic, TopicPartition, ValueId};
+    use faultline_types::kafka::config::Acks;
+
+    use super::*;
+
+    const PARTITION: TopicPartition = TopicPartition { topic: Topic(0), partition: 0 };
+
+    fn at(ms: u64) -> Instant {
+        Instant::ZERO + Span::from_ms(ms)
+    }
+
+    /// Ten records a second for 20 s, answered after 10 ms; those of the seconds from 10 to 12 never.
+    fn answers(longest: u64) -> Answers {
+        let mut answers = Answers::new(Span::from_secs(longest));
+        for number in 0..200 {
+            let (value, sent) = (ValueId(number), at(number * 100));
+            let send =
+                Observation::Send { partition: PARTITION, value, acks: Acks::All, idempotent: true, max_in_flight: 5 };
+            answers.observe(sent, &send);
+            if !(100..130).contains(&number) {
+                let latency = Span::from_ms(10);
+                let ok = Observation::SendOk { partition: PARTITION, value, offset: None, acks: Acks::All, latency };
+                answers.observe(sent + latency, &ok);
+            }
+        }
+        answers
+    }
+
+    #[test]
+    fn levels_tell_of_the_time_before_each_moment() {
+        let answers = answers(60);
+        let level = |level, over: u64, second: u64| answers.level(level, Span::from_secs(over), at(second * 1_000));
+        let ms = |ms: u64| Some(Span::from_ms(ms).as_ns());
+        assert_eq!(level(Level::Availability, 5, 10), Some(1_000_000));
+        assert_eq!(level(Level::Availability, 5, 14), Some(400_000), "three of the five seconds until 13 s");
+        assert_eq!(level(Level::Availability, 5, 20), Some(1_000_000));
+        assert_eq!((level(Level::LatencyP95, 5, 10), level(Level::LatencyP50, 5, 20)), (ms(10), ms(10)));
+        assert_eq!(level(Level::LatencyP95, 5, 15), ms(4_000), "who waits counts by his age");
+        assert_eq!(level(Level::LatencyP95, 5, 40), None, "nobody has written");
+    }
+
+    #[test]
+    fn what_nobody_asks_for_is_not_kept() {
+        let answers = answers(5);
+        assert!(answers.seconds.len() <= 7, "{}", answers.seconds.len());
+        assert_eq!(answers.level(Level::Availability, Span::from_secs(5), at(20_000)), Some(1_000_000));
+    }
+}

@@ -1,0 +1,156 @@
+//! The judge of each mirror, and who is shown to it.
+
+use faultline_invariants::{LawReport, MirrorFacts, MirrorFigures, MirrorJudge, Outcome};
+use faultline_scenario::Scenario;
+use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
+use faultline_scenario::mirror::Mirror;
+use faultline_scenario::schedule::Schedule;
+use faultline_types::id::{ClusterId, ProcessId};
+use faultline_types::observation::Observed;
+use faultline_types::time::{Instant, Span};
+
+use super::permanent::PermanentFaults;
+
+/// What asking coordinators and writing a checkpoint may take.
+const UNDER_WAY: Span = Span::from_secs(10);
+/// What workers may need beside the time for which tasks are held back: a connection that is retransmitted for two minutes, a
+/// rebalance, and the way through what has piled up.
+const RECOVERY: Span = Span::from_secs(240);
+
+/// Whom a process is to a mirror.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Part {
+    Source,
+    Worker,
+    /// Reads in the cluster that holds the copies.
+    Reader,
+    Nobody,
+}
+
+/// The jury of a mirror.
+#[derive(Clone, Debug)]
+pub struct MirrorJury {
+    name: String,
+    target: ClusterId,
+    parts: Vec<Part>,
+    judge: MirrorJudge,
+    limit: Option<Span>,
+    quiet: Option<Instant>,
+    permanent: PermanentFaults,
+}
+
+/// What became of a mirror.
+#[derive(Clone, Debug)]
+pub struct MirrorVerdict {
+    /// Its name, such as `west-east`.
+    pub name: String,
+    /// The laws on mirrors that judged something, or say why they did not.
+    pub reports: Vec<LawReport>,
+    /// What it came to in numbers.
+    pub figures: MirrorFigures,
+}
+
+impl MirrorJury {
+    /// One for each mirror of a scenario whose warm-up ends at `start`.
+    pub fn all(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Vec<Self> {
+        let jury = |(index, mirror): (usize, &Mirror)| {
+            let part = |process: &Process| match &process.kind {
+                ProcessKind::Mirror { mirror, .. } if *mirror == index => Part::Worker,
+                ProcessKind::Mirror { .. } => Part::Nobody,
+                _ if process.cluster == mirror.from => Part::Source,
+                ProcessKind::Consumer { .. } if process.cluster == mirror.to => Part::Reader,
+                _ => Part::Nobody,
+            };
+            let (partitions, copies) = scenario.mirrored(mirror);
+            let held_back = Span::from_ms(mirror.config.connect.scheduled_rebalance_max_delay_ms.into());
+            let facts = MirrorFacts {
+                partitions,
+                copies,
+                keeps_names_in: mirror.config.connect.keeps_names().then_some(mirror.to),
+                most_records: mirror.lag.records,
+                longest: mirror.lag.time,
+                lag_max: mirror.config.connect.offset_lag_max,
+                translated_within: Span::from_secs(mirror.config.connect.emit_checkpoints_interval_seconds.into()) * 2
+                    + UNDER_WAY,
+                recovery: held_back + RECOVERY,
+                known_breaches: scenario.expect.known_breaches.clone(),
+                start,
+            };
+            Self {
+                name: scenario.name_of_mirror(mirror),
+                target: mirror.to,
+                parts: deployment.processes.iter().map(part).collect(),
+                judge: MirrorJudge::new(facts),
+                limit: scenario.phases.quiet_limit,
+                quiet: None,
+                permanent: PermanentFaults::new(deployment, |process| {
+                    [mirror.from, mirror.to].contains(&process.cluster)
+                }),
+            }
+        };
+        scenario.mirrors.iter().enumerate().map(jury).collect()
+    }
+
+    /// The cluster that it copies into.
+    pub fn target(&self) -> ClusterId {
+        self.target
+    }
+
+    /// Registers the permanent faults of `schedule`. Call it before the first of them begins.
+    pub fn set_schedule(&mut self, schedule: &Schedule) {
+        self.permanent.set_schedule(schedule);
+    }
+
+    /// Takes an observation.
+    pub fn observe(&mut self, seen: &Observed) {
+        if self.permanent.begun(&seen.what).and_then(|(fault, scope)| self.permanent.damage(fault, scope)).is_some() {
+            self.judge.on_permanent_fault();
+        }
+        let ProcessId(process) = seen.process;
+        match self.parts.get(usize::from(process)) {
+            Some(Part::Source) => self.judge.observe_source(seen),
+            Some(Part::Worker) => self.judge.observe_worker(seen),
+            Some(Part::Reader) => self.judge.observe_reader(seen),
+            Some(Part::Nobody) | None => {}
+        }
+    }
+
+    /// Measures the lag. To be called about once a second.
+    pub fn look(&mut self, now: Instant) {
+        self.judge.look(now);
+    }
+
+    /// All faults are off.
+    pub fn quiet_begins(&mut self, now: Instant) {
+        self.quiet = Some(now);
+        self.judge.quiet_begins(now);
+    }
+
+    /// Whether it has caught up, or has had its time.
+    pub fn is_settled(&self, now: Instant) -> bool {
+        let limit = self.limit.and_then(|limit| Some(self.quiet? + limit));
+        let deadline = [self.judge.deadline(), limit].into_iter().flatten().min();
+        self.judge.is_caught_up(now) || deadline.is_some_and(|deadline| now > deadline)
+    }
+
+    /// Whether everything that was acknowledged at the source is at the target.
+    pub fn has_everything(&self) -> bool {
+        self.judge.has_everything()
+    }
+
+    /// Whether a law is broken already.
+    pub fn is_broken(&self) -> bool {
+        self.judge.is_broken()
+    }
+
+    /// What it all came to. `ended_early` if the run broke off.
+    pub fn finish(self, now: Instant, ended_early: bool) -> MirrorVerdict {
+        let (mut reports, figures) = self.judge.finish(now, ended_early);
+        for report in &mut reports {
+            if let Outcome::Broken(violation) = &mut report.outcome {
+                violation.what = format!("{}: {}", self.name, violation.what);
+            }
+        }
+        MirrorVerdict { name: self.name, reports, figures }
+    }
+}

@@ -1,0 +1,71 @@
+//! Translates permanent faults into their effect on a cluster.
+
+use std::collections::BTreeMap;
+
+use faultline_invariants::Damage;
+use faultline_scenario::deployment::{Deployment, Process};
+use faultline_scenario::fault::{Fault, Ports};
+use faultline_scenario::schedule::Schedule;
+use faultline_types::id::{FaultId, HostId, ProcessId};
+use faultline_types::observation::{FaultScope, Observation};
+
+/// The permanent faults of a schedule, and the processes on which their effect matters.
+#[derive(Clone, Debug)]
+pub(super) struct PermanentFaults {
+    faults: BTreeMap<FaultId, Fault>,
+    processes: Vec<(ProcessId, HostId)>,
+}
+
+impl PermanentFaults {
+    /// Creates an empty set that concerns the processes selected by `concerns`.
+    pub(super) fn new(deployment: &Deployment, concerns: impl Fn(&Process) -> bool) -> Self {
+        let processes = deployment.processes.iter().filter(|process| concerns(process));
+        Self { faults: BTreeMap::new(), processes: processes.map(|process| (process.id, process.host)).collect() }
+    }
+
+    pub(super) fn set_schedule(&mut self, schedule: &Schedule) {
+        let permanent = schedule.faults.iter().filter(|timed| timed.is_permanent());
+        self.faults = permanent.map(|timed| (timed.id, timed.fault.clone())).collect();
+    }
+
+    /// Returns the fault and its scope if `what` is the beginning of a permanent fault.
+    pub(super) fn begun<'a>(&'a self, what: &'a Observation) -> Option<(&'a Fault, &'a FaultScope)> {
+        let Observation::FaultBegin { fault, scope, .. } = what else { return None };
+        Some((self.faults.get(fault)?, scope))
+    }
+
+    /// Returns the effect of a permanent fault; `None` if it touches none of the processes concerned.
+    pub(super) fn damage(&self, fault: &Fault, scope: &FaultScope) -> Option<Damage> {
+        let is_used = |host: &HostId| self.processes.iter().any(|(_, own)| own == host);
+        let links: Vec<_> = scope.links.iter().copied().filter(|(from, to)| is_used(from) && is_used(to)).collect();
+        let hit = self.processes.iter().filter(|(id, host)| scope.processes.contains(id) || scope.hosts.contains(host));
+        let hit: Vec<ProcessId> = hit.map(|(id, _)| *id).collect();
+        if links.is_empty() && hit.is_empty() {
+            return None;
+        }
+        let all_ports = fault.route().is_none_or(|route| route.ports == Ports::default());
+        Some(match fault {
+            Fault::Kill { .. }
+            | Fault::Stop { .. }
+            | Fault::Pause { .. }
+            | Fault::LoseDisk { .. }
+            | Fault::HostCrash { .. } => Damage::Stopped(hit),
+            Fault::Cut { .. } | Fault::Partition { .. } | Fault::RouteLost { .. } | Fault::LinkDown { .. }
+                if all_ports =>
+            {
+                Damage::Severed(links)
+            }
+            _ => Damage::Degraded,
+        })
+    }
+}
+
+/// Returns, for each broker in ZooKeeper mode, its process and the servers in its `zookeeper.connect`.
+pub(super) fn connect_strings(
+    scenario: &faultline_scenario::Scenario,
+    deployment: &Deployment,
+) -> Vec<(ProcessId, Vec<ProcessId>)> {
+    let brokers = scenario.cluster.kafka.brokers.iter().filter(|broker| !broker.zookeeper_connect.is_empty());
+    let servers = |sids: &[_]| sids.iter().filter_map(|sid| deployment.zookeeper(*sid)).collect();
+    brokers.filter_map(|broker| Some((deployment.broker(broker.id)?, servers(&broker.zookeeper_connect)))).collect()
+}

@@ -1,0 +1,201 @@
+//! When a cluster was itself again: from the end of the last fault until every liveness law held, and went on holding.
+//!
+//! A fault often ends long before the quiet phase begins, so the laws are looked at whenever nothing is faulty.
+
+use std::collections::BTreeMap;
+
+use faultline_invariants::{Law, Unmet};
+use faultline_types::observation::Observation;
+use faultline_types::time::{Instant, Span};
+
+/// At the moment of the heal some laws have not had the time to notice anything.
+const SHORTEST_HOLD: Span = Span::from_secs(2);
+
+/// Follows faults and what the cluster still waits for.
+#[derive(Clone, Debug)]
+pub struct Watch {
+    /// For how long everything has to hold.
+    hold: Span,
+    active: u32,
+    any_fault: bool,
+    healed: Option<Instant>,
+    held_since: Option<Instant>,
+    is_over: bool,
+    /// Time before which a permanent fault may still be undetected, so that recovery is not final.
+    not_before: Instant,
+    /// Liveness laws that did not hold after the heal, with the moment from which on they did.
+    back: BTreeMap<Law, Option<Instant>>,
+}
+
+/// What came of it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Recovery {
+    /// Time of the last fault event: the end of a temporary fault or the beginning of a permanent one. `None` if there was
+    /// no fault, or if the run ended during a temporary one.
+    pub healed: Option<Instant>,
+    /// From then until every liveness law held; `None` if they did not hold for long enough to be sure. Zero without faults.
+    pub took: Option<Span>,
+    /// The laws that did not hold at the heal, or broke later: how long after the heal each held again, the slowest first.
+    pub back: Vec<(Law, Span)>,
+}
+
+impl Watch {
+    /// Before the first fault. A cluster has recovered when everything has held for `hold`, seen more than once.
+    pub fn new(hold: Span) -> Self {
+        Self {
+            hold: hold.max(SHORTEST_HOLD),
+            active: 0,
+            any_fault: false,
+            healed: None,
+            held_since: None,
+            is_over: false,
+            not_before: Instant::ZERO,
+            back: BTreeMap::new(),
+        }
+    }
+
+    /// Follows the faults. Returns true when the last of them ends.
+    pub fn observe(&mut self, what: &Observation, at: Instant) -> bool {
+        match what {
+            Observation::FaultBegin { .. } => {
+                *self = Self {
+                    active: self.active + 1,
+                    any_fault: true,
+                    not_before: self.not_before,
+                    ..Self::new(self.hold)
+                };
+            }
+            Observation::FaultEnd { .. } => {
+                self.active = self.active.saturating_sub(1);
+                self.healed = (self.active == 0).then_some(at);
+                return self.active == 0;
+            }
+            _ => {}
+        }
+        false
+    }
+
+    /// Marks the fault that just began as permanent: recovery counts from `at`, and is not final before `detected_by`.
+    pub fn fault_is_permanent(&mut self, at: Instant, detected_by: Instant) {
+        self.active = self.active.saturating_sub(1);
+        self.healed = (self.active == 0).then_some(at);
+        self.not_before = detected_by;
+    }
+
+    /// Somebody intervenes: recovery begins anew.
+    pub fn intervene(&mut self, at: Instant) {
+        *self = Self { any_fault: true, healed: Some(at), ..Self::new(self.hold) };
+    }
+
+    /// All faults are off, whatever was heard of their ends.
+    pub fn quiet_begins(&mut self, at: Instant) {
+        self.active = 0;
+        self.healed.get_or_insert(at);
+    }
+
+    /// Whether it is worth looking at the liveness laws.
+    pub fn is_waiting(&self) -> bool {
+        self.healed.is_some() && !self.is_over
+    }
+
+    /// Takes what does not hold now.
+    pub fn look(&mut self, now: Instant, unmet: &[Unmet]) {
+        if !self.is_waiting() {
+            return;
+        }
+        for (law, back) in &mut self.back {
+            if back.is_none() && !unmet.iter().any(|wait| wait.law == *law) {
+                *back = Some(now);
+            }
+        }
+        self.back.extend(unmet.iter().map(|wait| (wait.law, None)));
+        if unmet.is_empty() {
+            self.is_over = now - *self.held_since.get_or_insert(now) >= self.hold && now >= self.not_before;
+        } else {
+            self.held_since = None;
+        }
+    }
+
+    /// What it came to. What holds at the end of a `complete` run, one that did not break off, counts as having lasted.
+    pub fn finish(&self, complete: bool) -> Recovery {
+        let since = |at: Instant| at - self.healed.unwrap_or(at);
+        let mut back: Vec<_> = self.back.iter().filter_map(|(law, at)| Some((*law, since((*at)?)))).collect();
+        back.sort_by_key(|(law, took)| (std::cmp::Reverse(*took), *law));
+        Recovery {
+            healed: self.healed.filter(|_| self.any_fault),
+            took: self.held_since.filter(|_| self.is_over || complete).map(since),
+            back,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use faultline_types::id::FaultId;
+
+    use super::*;
+
+    const HOLD: Span = Span::from_secs(5);
+
+    fn at(seconds: u64) -> Instant {
+        Instant::ZERO + Span::from_secs(seconds)
+    }
+
+    fn begin(watch: &mut Watch, seconds: u64) {
+        let (name, text) = ("cut".into(), "".into());
+        let what = Observation::FaultBegin { fault: FaultId(0), name, text, scope: Box::default() };
+        watch.observe(&what, at(seconds));
+    }
+
+    fn end(watch: &mut Watch, seconds: u64) {
+        watch.observe(&Observation::FaultEnd { fault: FaultId(0) }, at(seconds));
+    }
+
+    /// Looks once a second; `laws` do not hold.
+    fn look(watch: &mut Watch, seconds: std::ops::Range<u64>, laws: &[Law]) {
+        let unmet = |law: &Law| Unmet { law: *law, what: String::new(), since: Instant::ZERO };
+        let unmet: Vec<_> = laws.iter().map(unmet).collect();
+        seconds.for_each(|second| watch.look(at(second), &unmet));
+    }
+
+    #[test]
+    fn it_counts_from_the_end_of_the_last_fault_and_not_from_the_quiet_phase() {
+        let mut watch = Watch::new(HOLD);
+        begin(&mut watch, 10);
+        begin(&mut watch, 12);
+        end(&mut watch, 20);
+        assert!(!watch.is_waiting(), "one fault is still in force");
+        end(&mut watch, 30);
+        look(&mut watch, 30..33, &[Law::IsrFull, Law::Produce]);
+        look(&mut watch, 33..40, &[Law::IsrFull]);
+        look(&mut watch, 40..50, &[]);
+        watch.quiet_begins(at(100));
+        look(&mut watch, 100..110, &[]);
+        let seconds = Span::from_secs;
+        let back = vec![(Law::IsrFull, seconds(10)), (Law::Produce, seconds(3))];
+        assert_eq!(watch.finish(false), Recovery { healed: Some(at(30)), took: Some(seconds(10)), back });
+    }
+
+    #[test]
+    fn what_holds_for_a_moment_only_has_not_recovered() {
+        let mut watch = Watch::new(HOLD);
+        begin(&mut watch, 10);
+        end(&mut watch, 20);
+        look(&mut watch, 20..23, &[]);
+        look(&mut watch, 23..25, &[Law::Produce]);
+        look(&mut watch, 25..28, &[]);
+        assert_eq!(watch.finish(false).took, None, "three seconds prove nothing");
+        look(&mut watch, 28..31, &[]);
+        assert_eq!(watch.finish(false).took, Some(Span::from_secs(5)));
+        begin(&mut watch, 40);
+        assert_eq!(watch.finish(false), Recovery::default());
+    }
+
+    #[test]
+    fn without_a_fault_there_is_nothing_to_recover_from() {
+        let mut watch = Watch::new(HOLD);
+        watch.quiet_begins(at(60));
+        look(&mut watch, 60..70, &[]);
+        assert_eq!(watch.finish(false), Recovery { took: Some(Span::ZERO), ..Recovery::default() });
+    }
+}

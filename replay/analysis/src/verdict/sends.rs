@@ -1,0 +1,93 @@
+//! What reports and expectations count of producers' records, and for how long producers waited.
+
+use std::collections::BTreeSet;
+
+use faultline_types::id::ValueId;
+use faultline_types::observation::Observation;
+use faultline_types::time::{Instant, Span};
+
+/// Records that were handed over before the start-up ended, and whose fate was open then: it is no figure of the run.
+#[derive(Clone, Debug, Default)]
+pub struct Early(BTreeSet<ValueId>);
+
+impl Early {
+    /// Takes an observation; `started` when the start-up is over. Returns whether it tells the fate of such a record.
+    pub fn observe(&mut self, what: &Observation, started: bool) -> bool {
+        match what {
+            Observation::Send { value, .. } if !started => {
+                self.0.insert(*value);
+                false
+            }
+            Observation::SendOk { value, .. }
+            | Observation::SendFail { value, .. }
+            | Observation::SendUnknown { value, .. } => self.0.remove(value),
+            _ => false,
+        }
+    }
+}
+
+/// Times in which records were handed over and none was acknowledged.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Waiting {
+    /// The first record since the last acknowledgement.
+    since: Option<Instant>,
+    longest: Span,
+}
+
+impl Waiting {
+    /// A record is handed over.
+    pub fn sent(&mut self, at: Instant) {
+        self.since.get_or_insert(at);
+    }
+
+    /// A record is acknowledged, or nobody waits any more.
+    pub fn ends(&mut self, at: Instant) {
+        self.longest = self.longest(at);
+        self.since = None;
+    }
+
+    /// The first record that waits for an acknowledgement, if any does.
+    pub fn since(&self) -> Option<Instant> {
+        self.since
+    }
+
+    /// The longest of these times by `now`.
+    pub fn longest(&self, now: Instant) -> Span {
+        self.longest.max(self.since.map_or(Span::ZERO, |since| now.since(since)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use faultline_types::id::{Topic, TopicPartition};
+    use faultline_types::kafka::protocol::ErrorCode;
+
+    use super::*;
+
+    #[test]
+    fn a_pause_of_the_workload_is_no_outage() {
+        let at = |s| Instant::ZERO + Span::from_secs(s);
+        let mut waiting = Waiting::default();
+        waiting.sent(at(1));
+        waiting.ends(at(2));
+        waiting.sent(at(100));
+        waiting.sent(at(103));
+        assert_eq!(waiting.longest(at(104)), Span::from_secs(4));
+        waiting.ends(at(105));
+        assert_eq!(waiting.longest(at(999)), Span::from_secs(5));
+    }
+
+    #[test]
+    fn what_becomes_of_a_record_of_the_start_up_is_told_once() {
+        let partition = TopicPartition { topic: Topic(0), partition: 0 };
+        let end =
+            |value| Observation::SendUnknown { partition, value: ValueId(value), error: ErrorCode::RequestTimedOut };
+        let acks = faultline_types::kafka::config::Acks::All;
+        let send =
+            |value| Observation::Send { partition, value: ValueId(value), acks, idempotent: true, max_in_flight: 5 };
+        let mut early = Early::default();
+        early.observe(&send(1), false);
+        early.observe(&send(2), true);
+        assert_eq!([1, 1, 2].map(|value| early.observe(&end(value), true)), [true, false, false]);
+    }
+}

@@ -1,0 +1,75 @@
+//! Corrections that make a history of format 1 mean the same as one of the current format.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_analysis::story::roles::Roles;
+use faultline_analysis::story::scope;
+use faultline_scenario::fault::Fault;
+use faultline_scenario::schedule::{Schedule, Timed};
+use faultline_types::id::HostId;
+use faultline_types::observation::ZkRole;
+
+use super::history::{History, Saw};
+use super::tasks;
+
+/// Upgrades a history whose entries are in the order of time.
+pub(super) fn upgrade(history: &mut History) {
+    let schedule = Schedule::draw(&history.scenario, history.header.seed);
+    end_periodic_faults(history, &schedule);
+    mark_unreachable(history, &schedule);
+}
+
+fn scheduled<'a>(schedule: &'a Schedule, fault: u32, kind: &str) -> Option<&'a Timed> {
+    schedule.faults.iter().find(|timed| timed.id.0 == fault && timed.fault.kind() == kind)
+}
+
+/// Format 1 records the end of a fault that is between two cycles when its time is up at the end of the whole fault phase.
+fn end_periodic_faults(history: &mut History, schedule: &Schedule) {
+    let mut due = BTreeMap::new();
+    for entry in &mut history.entries {
+        match &entry.saw {
+            Saw::FaultBegins { fault, kind, .. } => {
+                let is_periodic =
+                    |it: &&Timed| matches!(it.fault, Fault::Flap { .. } | Fault::Gc { .. } | Fault::ClockStrobe { .. });
+                if let Some(timed) = scheduled(schedule, *fault, kind).filter(is_periodic) {
+                    due.insert(*fault, entry.at_us.saturating_add(timed.duration.as_ns() / 1_000));
+                }
+            }
+            Saw::FaultEnds { fault } => entry.at_us = due.remove(fault).map_or(entry.at_us, |due| due.min(entry.at_us)),
+            _ => {}
+        }
+    }
+    history.entries.sort_by_key(|entry| entry.at_us);
+}
+
+/// Format 1 has `looking` also for a server that did not answer. That is the likely meaning while the server is paused, or while a
+/// fault is on the path between it and its observer.
+fn mark_unreachable(history: &mut History, schedule: &Schedule) {
+    let History { scenario, deployment, entries, .. } = history;
+    let mut cut: BTreeMap<u32, Vec<(HostId, HostId)>> = BTreeMap::new();
+    let mut paused = BTreeSet::new();
+    for entry in entries {
+        match &entry.saw {
+            Saw::FaultBegins { fault, kind, .. } => {
+                if let Some(timed) = scheduled(schedule, *fault, kind) {
+                    let (scope, _) = scope::of(&timed.fault, scenario, deployment, &Roles::default());
+                    if scope.silent || matches!(timed.fault, Fault::RouteLost { .. }) {
+                        cut.insert(*fault, scope.links);
+                    }
+                }
+            }
+            Saw::FaultEnds { fault } => _ = cut.remove(fault),
+            Saw::Paused => _ = paused.insert(entry.of.clone()),
+            Saw::Resumed => _ = paused.remove(&entry.of),
+            Saw::Role { role: ZkRole::Looking, .. } => {
+                let Some(server) = deployment.named(&entry.of).and_then(|id| deployment.process(id)) else { continue };
+                let (host, observer) = (server.host, tasks::observer_of(server.host, scenario, deployment));
+                let is_cut = cut.values().flatten().any(|link| [(host, observer), (observer, host)].contains(link));
+                if is_cut || paused.contains(&entry.of) {
+                    entry.saw = Saw::Unreachable;
+                }
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,179 @@
+//! What observers are told to do: a line for each client, server or store that they look after.
+//!
+//! A line is a word, then `name=value` for each setting, separated by tabs; an option of a client begins with a colon. An empty line ends
+//! them. `docs/histories.md` describes them for whoever writes an observer.
+
+use std::fmt::Write as _;
+use std::net::SocketAddr;
+
+use faultline_scenario::Scenario;
+use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
+use faultline_types::id::{HostId, Port};
+use faultline_types::kafka::config::{ConsumerConfig, ProducerConfig};
+use faultline_types::ports::{KAFKA_PORT, ZK_CLIENT_PORT};
+
+use crate::inventory::{Inventory, RealHost};
+
+pub use crate::inventory::JMX_PORT;
+
+/// The hosts of the scenario's clients. Each has an observer, which is these clients.
+pub fn hosts(deployment: &Deployment) -> Vec<HostId> {
+    let clients = deployment.own().filter(|process| !process.is_server());
+    let mut hosts: Vec<_> = clients.map(|process| process.host).collect();
+    hosts.sort_unstable();
+    hosts.dedup();
+    hosts
+}
+
+/// Returns the host whose observer probes the servers on `host`: the first one in the same site, so that no partition between
+/// sites blinds it. In a site without clients it is the one that creates the topics.
+pub(super) fn observer_of(host: HostId, scenario: &Scenario, deployment: &Deployment) -> HostId {
+    let site = |host: HostId| scenario.topology.hosts[usize::from(host.0)].site;
+    hosts(deployment).into_iter().find(|client| site(*client) == site(host)).unwrap_or(scenario.workload.admin)
+}
+
+/// Returns a warning for each site that has servers and no observer.
+pub fn unobserved_sites(scenario: &Scenario, deployment: &Deployment) -> Vec<String> {
+    let (topology, observers) = (&scenario.topology, hosts(deployment));
+    let warning = |site| {
+        let is_there = |host: HostId| topology.hosts_of(site).any(|other| other == host);
+        let servers = deployment.own().filter(|process| process.is_server() && is_there(process.host));
+        let servers: Vec<&str> = servers.map(|process| process.name.as_str()).collect();
+        (!servers.is_empty() && !observers.iter().copied().any(is_there)).then(|| {
+            format!(
+                "site {} has no observer, so a partition hides the state of {}; add a producer or consumer in that site",
+                topology.site_name(site),
+                servers.join(", ")
+            )
+        })
+    };
+    topology.site_ids().filter_map(warning).collect()
+}
+
+/// What of a scenario observers do not know, and what comes near. A run of it can be carried out, but not judged.
+pub fn missing(scenario: &Scenario, deployment: &Deployment) -> Vec<String> {
+    let mut missing = Vec::new();
+    if !scenario.others.is_empty() {
+        missing.push("observers know one cluster: leave the others out of the scenario".to_owned());
+    }
+    if let Some((_, controller)) = deployment.controllers().next() {
+        let name = deployment.name(controller);
+        missing.push(format!(
+            "{name}: observers read what brokers keep in ZooKeeper, and a cluster in KRaft mode has none"
+        ));
+    }
+    for Process { name, kind, .. } in &deployment.processes {
+        let is_strange = match kind {
+            ProcessKind::Session { .. } | ProcessKind::Mirror { .. } => true,
+            ProcessKind::Consumer { group, .. } => group.is_some(),
+            _ => false,
+        };
+        if is_strange {
+            missing.push(format!(
+                "{name}: observers are producers and consumers without a group; leave it out of the scenario"
+            ));
+        }
+    }
+    missing
+}
+
+/// The tasks of the observer of a host.
+pub fn of_host(host: HostId, scenario: &Scenario, deployment: &Deployment, inventory: &Inventory) -> String {
+    let stage = Stage { scenario, deployment, inventory };
+    let mut out = String::new();
+    // Writing to a string cannot fail.
+    let _ = stage.servers(host, &mut out).and_then(|()| stage.clients(host, &mut out));
+    out
+}
+
+/// Options that are not what a file without them means.
+pub fn changed(values: &[(&'static str, String)], defaults: &[(&'static str, String)]) -> Vec<(&'static str, String)> {
+    values.iter().filter(|value| !defaults.contains(value) && !value.1.is_empty()).cloned().collect()
+}
+
+struct Stage<'a> {
+    scenario: &'a Scenario,
+    deployment: &'a Deployment,
+    inventory: &'a Inventory,
+}
+
+impl Stage<'_> {
+    fn real(&self, host: HostId) -> Option<&RealHost> {
+        self.inventory.host(self.scenario.topology.host_name(host))
+    }
+
+    /// Where a server listens.
+    fn endpoint(&self, host: HostId, port: Port) -> Option<SocketAddr> {
+        let real = self.real(host)?;
+        Some(SocketAddr::new(*real.addresses.first()?, real.port(port)))
+    }
+
+    fn endpoints(&self, hosts: impl Iterator<Item = HostId>, port: Port) -> String {
+        let all: Vec<_> = hosts.filter_map(|host| self.endpoint(host, port)).map(|at| at.to_string()).collect();
+        all.join(",")
+    }
+
+    fn servers(&self, observer: HostId, out: &mut String) -> std::fmt::Result {
+        let is_watched = |host: HostId| observer_of(host, self.scenario, self.deployment) == observer;
+        let mut stores = Vec::new();
+        for Process { name, host, kind, .. } in self.deployment.own().filter(|process| is_watched(process.host)) {
+            let (word, port) = match kind {
+                ProcessKind::ZooKeeper { .. } => ("zookeeper", ZK_CLIENT_PORT),
+                ProcessKind::Broker { .. } => ("broker", KAFKA_PORT),
+                _ => continue,
+            };
+            let Some(at) = self.endpoint(*host, port) else { continue };
+            write!(out, "{word}\tname={name}\thost={}\tport={}", at.ip(), at.port())?;
+            if port == KAFKA_PORT {
+                write!(out, "\tjmx={}", self.real(*host).map_or(JMX_PORT.0, |real| real.port(JMX_PORT)))?;
+            } else {
+                stores.push(*host);
+            }
+            writeln!(out)?;
+        }
+        if !stores.is_empty() {
+            writeln!(out, "znodes\tname=admin\tconnect={}", self.endpoints(stores.into_iter(), ZK_CLIENT_PORT))?;
+        }
+        Ok(())
+    }
+
+    fn clients(&self, host: HostId, out: &mut String) -> std::fmt::Result {
+        let Self { scenario, deployment, .. } = self;
+        let (workload, kafka) = (&scenario.workload, &scenario.cluster.kafka);
+        let brokers = kafka.brokers.iter().map(|broker| broker.host);
+        let bootstrap = format!("\t:bootstrap.servers={}", self.endpoints(brokers, KAFKA_PORT));
+        if workload.admin == host {
+            let (topics, partitions, replicas) = (workload.topics, workload.partitions, workload.replication_factor);
+            // The brokers may take a while to start.
+            let patience = "\t:default.api.timeout.ms=300000";
+            writeln!(
+                out,
+                "topics\ttopics={topics}\tpartitions={partitions}\treplicas={replicas}{bootstrap}{patience}"
+            )?;
+        }
+        for Process { name, kind, .. } in deployment.on_host(host) {
+            match kind {
+                ProcessKind::Producer { ordinal, of, config } => {
+                    let partitions: Vec<_> = workload.all_partitions().map(|partition| partition.to_string()).collect();
+                    let (interval, bytes) = (workload.interval(*of).as_ns() / 1_000, workload.record_size);
+                    write!(out, "producer\tname={name}\tordinal={ordinal}\tinterval_us={interval}\tbytes={bytes}")?;
+                    write!(out, "\tpartitions={}{bootstrap}", partitions.join(","))?;
+                    options(out, &changed(&config.values(), &ProducerConfig::values(&kafka.producer_defaults())))?;
+                }
+                ProcessKind::Consumer { partitions, config, .. } => {
+                    let partitions: Vec<_> = partitions.iter().map(ToString::to_string).collect();
+                    write!(out, "consumer\tname={name}\tpartitions={}{bootstrap}", partitions.join(","))?;
+                    write!(out, "\t:enable.auto.commit=false")?;
+                    options(out, &changed(&config.values(), &ConsumerConfig::values(&kafka.consumer_defaults())))?;
+                }
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+}
+
+fn options(out: &mut String, options: &[(&'static str, String)]) -> std::fmt::Result {
+    options.iter().try_for_each(|(name, value)| write!(out, "\t:{name}={value}"))?;
+    writeln!(out)
+}

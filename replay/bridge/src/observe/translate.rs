@@ -1,0 +1,284 @@
+//! Makes the models' observations of what was seen from outside.
+//!
+//! Most of it is put into other words. Two things are concluded from what ZooKeeper keeps: who was elected controller, since an
+//! election writes `/controller` and `/controller_epoch` in one transaction; and which version of a partition's state a broker
+//! tells its clients, since its answers name the state and not the version.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use faultline_scenario::deployment::{Deployment, ProcessKind};
+use faultline_types::id::{BrokerId, FaultId, ProcessId, TopicPartition, ValueId, Zxid};
+use faultline_types::kafka::protocol::LeaderAndIsr;
+use faultline_types::kafka::znode::{self, ControllerZnode, PartitionStateZnode};
+use faultline_types::observation::{DownCause, Observation, Observed, ServedState};
+use faultline_types::time::{Instant, Span};
+use faultline_types::zk::protocol::{Data, Path, Txn, TxnBody};
+
+use super::ensemble::Ensemble;
+use super::history::{Clock, Entry, Phase, Saw};
+
+/// Consumers do not learn which replica served them.
+const SOME_BROKER: BrokerId = BrokerId(-1);
+
+/// Leader, leader epoch and ISR of a partition.
+type State = (Option<BrokerId>, i32, Arc<[BrokerId]>);
+
+/// Who won the last election.
+#[derive(Clone, Copy, Debug)]
+struct Elected {
+    process: ProcessId,
+    epoch: i32,
+    /// Whether its gauge has been read as 0 since then.
+    denied: bool,
+}
+
+/// What an entry comes to.
+#[derive(Clone, Debug, Default)]
+pub struct Told {
+    /// What the laws read.
+    pub seen: Vec<Observed>,
+    /// Who leads and which replicas are in sync, as ZooKeeper has it, in the words of leaders: for stories and figures. No leader
+    /// was asked, so that no law may read it.
+    pub retold: Vec<Observed>,
+}
+
+/// Knows what has been seen so far.
+#[derive(Clone, Debug)]
+pub struct Translator {
+    deployment: Deployment,
+    clock: Clock,
+    /// How often each process was started.
+    starts: Vec<u32>,
+    /// By path, the transactions that are known to have created a znode and to have written it last.
+    znodes: BTreeMap<String, (Zxid, Zxid)>,
+    /// The stored state of each partition, with its version.
+    stored: BTreeMap<TopicPartition, (State, i32)>,
+    /// What each broker tells its clients.
+    told: BTreeMap<(TopicPartition, ProcessId), State>,
+    controller: Option<(Zxid, BrokerId)>,
+    controller_epoch: Option<(Zxid, i32)>,
+    elected: Option<Elected>,
+    ensemble: Ensemble,
+}
+
+impl Translator {
+    /// Before the first entry.
+    pub fn new(deployment: &Deployment, clock: Clock) -> Self {
+        Self {
+            starts: vec![0; deployment.processes.len()],
+            deployment: deployment.clone(),
+            clock,
+            znodes: BTreeMap::new(),
+            stored: BTreeMap::new(),
+            told: BTreeMap::new(),
+            controller: None,
+            controller_epoch: None,
+            elected: None,
+            ensemble: Ensemble::default(),
+        }
+    }
+
+    /// How times are taken.
+    pub fn clock(&self) -> Clock {
+        self.clock
+    }
+
+    /// Puts an entry into the models' words: nothing if it tells nothing new, several observations if more follows from it.
+    pub fn translate(&mut self, entry: &Entry, out: &mut Told) {
+        let at = self.clock.instant(entry.at_us);
+        let process = self.deployment.named(&entry.of).unwrap_or_default();
+        for (server, role) in self.ensemble.take(at, process, &entry.saw) {
+            self.see(at, server, role, out);
+        }
+        match &entry.saw {
+            Saw::Started => {
+                self.starts[usize::from(process.0)] += 1;
+                self.see(at, process, Observation::Up, out);
+            }
+            Saw::Znode { path, created, zxid, version, data, owner } => {
+                let known = self.znodes.insert(path.clone(), (*created, *zxid));
+                if let Some(known) = known.filter(|(_, last)| last > zxid || last == zxid && data.is_some()) {
+                    self.znodes.insert(path.clone(), known);
+                    return;
+                }
+                let mut read = |zxid: Zxid, body| {
+                    let txn = Txn { zxid, session: *owner, time: at, body };
+                    self.see(at, process, Observation::ZkRead { txn: Arc::new(txn) }, out);
+                };
+                let path: Path = path.as_str().into();
+                match data.as_deref().map(Data::from) {
+                    None => read(*zxid, TxnBody::Delete { path: path.clone() }),
+                    Some(data) => {
+                        if known.is_none_or(|(before, _)| before != *created) {
+                            let (path, data, ephemeral) = (path.clone(), data.clone(), owner.0 != 0);
+                            read(*created, TxnBody::Create { path, data, ephemeral, parent_cversion: 0 });
+                        }
+                        if *version > 0 {
+                            read(*zxid, TxnBody::SetData { path: path.clone(), data, version: *version });
+                        }
+                    }
+                }
+                self.conclude(at, &path, data.as_deref(), (*zxid, *version), out);
+            }
+            Saw::Tells { partition, leader, leader_epoch, isr } => {
+                let told: State = (leader.map(BrokerId), *leader_epoch, isr.iter().copied().map(BrokerId).collect());
+                let served = self.served(partition.0, &told);
+                self.told.insert((partition.0, process), told);
+                self.see(at, process, served, out);
+            }
+            Saw::Controller { active } => {
+                self.see(at, process, Observation::ActiveController { active: *active }, out);
+                // Who wins an election writes the znode first and sets the gauge then. A 0 in between ends nothing.
+                if let Some(elected) = self.elected.as_mut().filter(|elected| elected.process == process) {
+                    let epoch = elected.epoch;
+                    if std::mem::replace(&mut elected.denied, !active) && *active {
+                        self.see(at, process, Observation::ControllerBegin { epoch }, out);
+                    }
+                }
+            }
+            saw => {
+                if let Some(what) = self.plain(saw, process) {
+                    self.see(at, process, what, out);
+                }
+            }
+        }
+    }
+
+    fn see(&self, at: Instant, process: ProcessId, what: Observation, out: &mut Told) {
+        out.seen.push(self.observed(at, process, what));
+    }
+
+    fn observed(&self, at: Instant, process: ProcessId, what: Observation) -> Observed {
+        Observed { at, process, incarnation: self.starts[usize::from(process.0)].max(1), what }
+    }
+
+    /// What follows from a znode's content.
+    fn conclude(&mut self, at: Instant, path: &str, data: Option<&str>, (zxid, version): (Zxid, i32), out: &mut Told) {
+        if path == znode::CONTROLLER {
+            let content = data.and_then(znode::decode::<ControllerZnode>);
+            self.controller = content.map(|content| (zxid, BrokerId(content.brokerid)));
+            self.look_for_election(at, out);
+        } else if path == znode::CONTROLLER_EPOCH {
+            self.controller_epoch = data.and_then(|data| Some((zxid, data.parse().ok()?)));
+            self.look_for_election(at, out);
+        } else if let Some(partition) = znode::parse_partition_state_path(path) {
+            let Some(content) = data.and_then(znode::decode::<PartitionStateZnode>) else { return };
+            let state = content.state(version);
+            out.retold.extend(self.retell(at, partition, &state));
+            self.stored.insert(partition, ((state.leader, state.leader_epoch, state.isr), version));
+            // What a broker has told goes on until it tells something else: it may be what is stored now.
+            let first = (partition, ProcessId(0));
+            let told = self.told.range(first..=(partition, ProcessId(u16::MAX)));
+            let told: Vec<_> = told.map(|((_, broker), told)| (*broker, self.served(partition, told))).collect();
+            for (broker, served) in told {
+                self.see(at, broker, served, out);
+            }
+        }
+    }
+
+    /// What the leader would say of its partition's new state.
+    fn retell(&self, at: Instant, partition: TopicPartition, state: &LeaderAndIsr) -> Vec<Observed> {
+        let Some(leader) = state.leader.and_then(|broker| self.deployment.broker(broker)) else { return Vec::new() };
+        let LeaderAndIsr { leader_epoch, partition_epoch, .. } = *state;
+        let is_new = self.stored.get(&partition).is_none_or(|((_, epoch, _), _)| *epoch != leader_epoch);
+        let begins = is_new.then_some(Observation::LeaderBegin { partition, leader_epoch, leo: 0 });
+        let (isr, maximal_isr) = (state.isr.clone(), state.isr.clone());
+        let has = Observation::IsrLocal { partition, leader_epoch, isr, maximal_isr, partition_epoch };
+        begins.into_iter().chain([has]).map(|what| self.observed(at, leader, what)).collect()
+    }
+
+    fn look_for_election(&mut self, at: Instant, out: &mut Told) {
+        let (Some((won, broker)), Some((counted, epoch))) = (self.controller, self.controller_epoch) else { return };
+        let Some(process) = self.deployment.broker(broker).filter(|_| won == counted) else { return };
+        self.elected = Some(Elected { process, epoch, denied: false });
+        self.see(at, process, Observation::ControllerBegin { epoch }, out);
+    }
+
+    /// What a broker serves; the version is -1 if that is not the stored state.
+    fn served(&self, partition: TopicPartition, told: &State) -> Observation {
+        let (leader, leader_epoch, isr) = told.clone();
+        let stored = self.stored.get(&partition).filter(|(state, _)| same(state, told));
+        // The order of the ISR means nothing, but brokers keep the stored one.
+        let isr = stored.map_or(isr, |((_, _, isr), _)| isr.clone());
+        let partition_epoch = stored.map_or(-1, |(_, version)| *version);
+        let state = ServedState { partition, leader, leader_epoch, isr, partition_epoch };
+        Observation::MetadataServed { states: [state].into() }
+    }
+
+    /// What only needs other words.
+    fn plain(&self, saw: &Saw, process: ProcessId) -> Option<Observation> {
+        Some(match saw {
+            Saw::Phase(Phase::LastRead) => Observation::LastRead,
+            Saw::FaultBegins { fault, kind, text } => Observation::FaultBegin {
+                fault: FaultId(*fault),
+                name: kind.as_str().into(),
+                text: text.as_str().into(),
+                scope: Box::default(),
+            },
+            Saw::FaultEnds { fault } => Observation::FaultEnd { fault: FaultId(*fault) },
+            // A process that ends leaves what it has written to the kernel.
+            Saw::Killed => Observation::Down { lossy: false, cause: DownCause::Killed },
+            Saw::Exited { why } => Observation::Down { lossy: false, cause: DownCause::Exited(why.as_str().into()) },
+            Saw::Paused => Observation::Pause,
+            Saw::Resumed => Observation::Resume,
+            Saw::Sent { partition, record } => {
+                let ProcessKind::Producer { config, .. } = &self.deployment.process(process)?.kind else { return None };
+                Observation::Send {
+                    partition: partition.0,
+                    value: ValueId(*record),
+                    acks: config.acks,
+                    idempotent: config.enable_idempotence,
+                    max_in_flight: config.max_in_flight_requests_per_connection,
+                }
+            }
+            Saw::Acknowledged { partition, record, offset, took_us } => {
+                let ProcessKind::Producer { config, .. } = &self.deployment.process(process)?.kind else { return None };
+                let latency = Span::from_us((*took_us).min(u64::MAX / 1_000));
+                let (partition, value) = (partition.0, ValueId(*record));
+                Observation::SendOk { partition, value, offset: *offset, acks: config.acks, latency }
+            }
+            Saw::Failed { partition, record, error, certainly } => {
+                let (partition, value, error) = (partition.0, ValueId(*record), error.code());
+                match certainly {
+                    true => Observation::SendFail { partition, value, error },
+                    false => Observation::SendUnknown { partition, value, error },
+                }
+            }
+            Saw::Assigned { partitions } => {
+                Observation::Assign { partitions: partitions.iter().map(|partition| partition.0).collect() }
+            }
+            Saw::Begins { partition, offset } => Observation::FirstPosition { partition: partition.0, offset: *offset },
+            Saw::Read { partition, offset, records } => Observation::Poll {
+                partition: partition.0,
+                base_offset: *offset,
+                values: records.iter().copied().map(ValueId).collect(),
+                replica: SOME_BROKER,
+            },
+            Saw::End { partition, offset } => Observation::EndOffset { partition: partition.0, offset: *offset },
+            Saw::Session { state, session } => Observation::ZkClient { state: *state, session: *session },
+            Saw::Registered { epoch } => {
+                let ProcessKind::Broker { broker } = self.deployment.process(process)?.kind else { return None };
+                Observation::Registered { broker, broker_epoch: *epoch }
+            }
+            Saw::Phase(_)
+            | Saw::Started
+            | Saw::Role { .. }
+            | Saw::Unreachable
+            | Saw::Znode { .. }
+            | Saw::Tells { .. }
+            | Saw::Controller { .. } => {
+                return None;
+            }
+        })
+    }
+}
+
+fn same((leader, epoch, isr): &State, (other_leader, other_epoch, other_isr): &State) -> bool {
+    let sorted = |isr: &[BrokerId]| {
+        let mut isr = isr.to_vec();
+        isr.sort_unstable();
+        isr
+    };
+    (leader, epoch) == (other_leader, other_epoch) && sorted(isr) == sorted(other_isr)
+}

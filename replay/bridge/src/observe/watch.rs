@@ -1,0 +1,343 @@
+//! A run as it is watched: an observer on each host that has clients, and the history that they write.
+//!
+//! An observer is a process that takes [tasks](super::tasks) and then orders on its standard input, a line each, and answers with
+//! entries of a history. A line that begins with `# ` is no entry: it is for whoever leads the run.
+
+use std::collections::VecDeque;
+use std::fs::File;
+use std::io::{self, BufRead, BufReader, Read, Write};
+use std::process::{Child, ChildStdin, Command, Stdio};
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use faultline_types::id::HostId;
+
+use super::history::{Entry, Phase};
+use super::record::{Record, now_us};
+
+/// How long everything has to hold for a start-up to be over.
+const STEADY: Duration = Duration::from_secs(5);
+/// The jury knows when recovery is due; this is for a jury that never ends.
+const RECOVERY: Duration = Duration::from_secs(1_200);
+/// Interval between progress reports during a wait.
+const PROGRESS: Duration = Duration::from_secs(20);
+/// How long clients may take to end.
+const LAST_READ: Duration = Duration::from_secs(120);
+/// How long an observer may take to start.
+const START: Duration = Duration::from_secs(60);
+/// How often it is asked for the time. The quickest answer counts.
+const CLOCK_QUESTIONS: usize = 5;
+/// Of what an observer says besides, so many lines are kept.
+const KEPT: usize = 5;
+
+/// Something that was heard.
+#[derive(Debug)]
+pub enum Line {
+    /// An entry of the history, as an observer wrote it.
+    Entry(HostId, String),
+    /// An entry of somebody else.
+    Seen(Entry),
+    /// What an observer says to whoever leads the run: `ready`, `stopped`.
+    Said(HostId, String),
+    /// What it says for people.
+    Remark(HostId, String),
+}
+
+/// An observer that runs.
+#[derive(Debug)]
+struct Observer {
+    host: HostId,
+    child: Child,
+    orders: ChildStdin,
+    /// How far its clock is ahead of that here, in microseconds.
+    ahead_us: i64,
+    remarks: VecDeque<String>,
+}
+
+/// All observers of a run.
+#[derive(Debug)]
+pub struct Observers {
+    all: Vec<Observer>,
+    said: Vec<(HostId, String)>,
+    lines: (Sender<Line>, Receiver<Line>),
+}
+
+impl Default for Observers {
+    fn default() -> Self {
+        Self { all: Vec::new(), said: Vec::new(), lines: mpsc::channel() }
+    }
+}
+
+impl Observers {
+    /// Where others than observers can tell something.
+    pub fn ear(&self) -> Sender<Line> {
+        self.lines.0.clone()
+    }
+
+    /// Starts the observer of a host. It does nothing until it is told its tasks. What it says for people goes to `log` as well.
+    ///
+    /// # Errors
+    /// The command cannot be started.
+    pub fn open(&mut self, host: HostId, command: &mut Command, mut log: Option<File>) -> io::Result<()> {
+        let piped = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        let mut child = piped.spawn()?;
+        let missing = || io::Error::other("an observer has no pipes");
+        let orders = child.stdin.take().ok_or_else(missing)?;
+        let said = child.stdout.take().ok_or_else(missing)?;
+        let remarks = child.stderr.take().ok_or_else(missing)?;
+        self.listen(said, move |line| match line.strip_prefix("# ") {
+            Some(said) => Line::Said(host, said.to_owned()),
+            None => Line::Entry(host, line),
+        });
+        self.listen(remarks, move |line| {
+            // A log that takes no more is given up; the run goes on.
+            log = log.take().filter(|mut log| writeln!(log, "{line}").is_ok());
+            Line::Remark(host, line)
+        });
+        self.all.push(Observer { host, child, orders, ahead_us: 0, remarks: VecDeque::new() });
+        Ok(())
+    }
+
+    fn listen(&self, from: impl Read + Send + 'static, mut line: impl FnMut(String) -> Line + Send + 'static) {
+        let lines = self.ear();
+        thread::spawn(move || {
+            for text in BufReader::new(from).lines().map_while(Result::ok) {
+                if lines.send(line(text)).is_err() {
+                    break;
+                }
+            }
+        });
+    }
+
+    /// Asks an observer for the time, so that its entries can be put in order with those of others. Returns how exactly the answer is
+    /// known, in microseconds. To be called before it has tasks.
+    ///
+    /// # Errors
+    /// It gives no answer.
+    pub fn set_clock(&mut self, host: HostId) -> io::Result<u64> {
+        let mut best: Option<(u64, i64)> = None;
+        for _ in 0..CLOCK_QUESTIONS {
+            let asked = now_us();
+            self.tell(host, "clock")?;
+            let there = self.clock(host)?;
+            let way = now_us().saturating_sub(asked);
+            let ahead = there as i64 - (asked + way / 2) as i64;
+            best = best.filter(|(least, _)| *least <= way).or(Some((way, ahead)));
+        }
+        let (way, ahead) = best.unwrap_or_default();
+        if let Some(observer) = self.all.iter_mut().find(|observer| observer.host == host) {
+            observer.ahead_us = ahead;
+        }
+        Ok(way / 2)
+    }
+
+    fn clock(&mut self, host: HostId) -> io::Result<u64> {
+        let until = Instant::now() + START;
+        loop {
+            match self.lines.1.recv_timeout(until.saturating_duration_since(Instant::now())) {
+                Ok(Line::Said(by, said)) if by == host => {
+                    if let Some(Ok(time)) = said.strip_prefix("clock ").map(str::parse) {
+                        return Ok(time);
+                    }
+                }
+                Ok(Line::Remark(by, line)) => self.keep(by, line),
+                Ok(_) => {}
+                Err(_) => {
+                    return Err(io::Error::other(format!("an observer does not answer{}", self.last_words(host))));
+                }
+            }
+            self.look_after()?;
+        }
+    }
+
+    /// Gives an order, or tasks.
+    ///
+    /// # Errors
+    /// The observer has ended.
+    pub fn tell(&mut self, host: HostId, what: &str) -> io::Result<()> {
+        let Some(observer) = self.all.iter_mut().find(|observer| observer.host == host) else {
+            return Err(io::Error::other("that host has no observer"));
+        };
+        let told = writeln!(observer.orders, "{what}").and_then(|()| observer.orders.flush());
+        told.map_err(|_| io::Error::other(format!("an observer has ended early{}", self.last_words(host))))
+    }
+
+    /// Whether an observer has said that.
+    pub fn has_said(&self, host: HostId, what: &str) -> bool {
+        self.said.iter().any(|(by, said)| *by == host && said == what)
+    }
+
+    /// Takes what is heard until then. Returns whether that was anything.
+    fn hear(&mut self, until: Instant, record: &mut Record) -> io::Result<bool> {
+        for count in 0_u64.. {
+            match self.lines.1.recv_timeout(until.saturating_duration_since(Instant::now())) {
+                Ok(Line::Entry(host, text)) => {
+                    let mut entry: Entry = serde_json::from_str(&text)
+                        .map_err(|error| io::Error::other(format!("an observer wrote `{text}`: {error}")))?;
+                    let observer = self.all.iter().find(|observer| observer.host == host);
+                    let ahead = observer.map_or(0, |observer| observer.ahead_us);
+                    entry.at_us = entry.at_us.saturating_add_signed(-ahead);
+                    record.take(entry)?;
+                }
+                Ok(Line::Seen(entry)) => record.take(entry)?,
+                Ok(Line::Said(host, what)) => self.said.push((host, what)),
+                Ok(Line::Remark(host, line)) => self.keep(host, line),
+                Err(RecvTimeoutError::Timeout | RecvTimeoutError::Disconnected) => return Ok(count > 0),
+            }
+        }
+        Ok(true)
+    }
+
+    fn keep(&mut self, host: HostId, line: String) {
+        if let Some(observer) = self.all.iter_mut().find(|observer| observer.host == host) {
+            observer.remarks.truncate(KEPT);
+            observer.remarks.push_front(line);
+        }
+    }
+
+    /// What was said before an end may be on its way still.
+    fn hear_last_words(&mut self) {
+        while let Ok(line) = self.lines.1.recv_timeout(Duration::from_millis(200)) {
+            if let Line::Remark(host, line) = line {
+                self.keep(host, line);
+            }
+        }
+    }
+
+    fn last_words(&self, host: HostId) -> String {
+        let observer = self.all.iter().find(|observer| observer.host == host);
+        let lines: Vec<&str> =
+            observer.iter().flat_map(|observer| observer.remarks.iter().rev()).map(String::as_str).collect();
+        if lines.is_empty() { String::new() } else { format!(": {}", lines.join("; ")) }
+    }
+
+    /// Whether all have ended.
+    ///
+    /// # Errors
+    /// One of them failed.
+    fn look_after(&mut self) -> io::Result<bool> {
+        let mut running = false;
+        for index in 0..self.all.len() {
+            match self.all[index].child.try_wait()? {
+                Some(status) if !status.success() => {
+                    self.hear_last_words();
+                    let words = self.last_words(self.all[index].host);
+                    return Err(io::Error::other(format!("an observer failed, {status}{words}")));
+                }
+                status => running |= status.is_none(),
+            }
+        }
+        Ok(!running)
+    }
+}
+
+/// What is seen of a run, and written.
+#[derive(Debug)]
+pub struct Watch {
+    /// Who sees it.
+    pub observers: Observers,
+    /// What they have seen.
+    pub record: Record,
+}
+
+impl Watch {
+    /// Takes what observers say until then, and shows the jury all that is complete. Returns whether they said anything.
+    ///
+    /// # Errors
+    /// An observer failed, or the history cannot be written.
+    pub fn listen(&mut self, until: Instant) -> io::Result<bool> {
+        let heard = self.observers.hear(until, &mut self.record)?;
+        self.observers.look_after()?;
+        self.record.look()?;
+        Ok(heard)
+    }
+}
+
+/// Whoever leads a watched run through its phases.
+pub trait Lead {
+    /// What is seen of it.
+    fn watch(&mut self) -> &mut Watch;
+
+    /// A moment of the run, some hundredths of a second.
+    ///
+    /// # Errors
+    /// The run cannot go on.
+    fn tick(&mut self) -> io::Result<()>;
+
+    /// Reports what a long wait is for.
+    fn progress(&mut self, _text: &str) {}
+
+    /// Waits until something holds.
+    ///
+    /// # Errors
+    /// It did not within `at_most`, or the run cannot go on.
+    fn until(&mut self, what: &str, at_most: Duration, mut holds: impl FnMut(&mut Watch) -> bool) -> io::Result<()> {
+        let (began, mut next_report) = (Instant::now(), PROGRESS);
+        while !holds(self.watch()) {
+            let waited = began.elapsed();
+            if waited > at_most.min(next_report) {
+                let waits = self.watch().record.bench().waits();
+                let why = waits.first().map_or_else(String::new, |wait| format!(": {}: {}", wait.law, wait.what));
+                let text = format!("waited {} s for {what}{why}", waited.as_secs());
+                if waited > at_most {
+                    return Err(io::Error::other(text));
+                }
+                self.progress(&text);
+                next_report += PROGRESS;
+            }
+            self.tick()?;
+        }
+        Ok(())
+    }
+
+    /// Waits until the scenario's `phases.warm_up` has passed and the cluster has been healthy for a while. `at_most` counts from
+    /// the end of that phase.
+    ///
+    /// # Errors
+    /// As of [`Lead::until`].
+    fn until_sound(&mut self, at_most: Duration) -> io::Result<()> {
+        let mut since: Option<Instant> = None;
+        let at_most = at_most + self.watch().record.warm_up_left();
+        self.until("the end of the warm-up and a healthy cluster", at_most, |watch| {
+            let sound = watch.record.bench().waits().is_empty();
+            since = since.filter(|_| sound).or(sound.then(Instant::now));
+            since.is_some_and(|since| since.elapsed() >= STEADY) && watch.record.warm_up_left().is_zero()
+        })
+    }
+
+    /// The quiet phase: waits until the cluster has recovered, or should have. Returns what it still waits for.
+    ///
+    /// # Errors
+    /// As of [`Lead::until`].
+    fn recover(&mut self) -> io::Result<Option<String>> {
+        self.watch().record.enter(Phase::Quiet)?;
+        self.until("the cluster to recover", RECOVERY, |watch| watch.record.bench().is_settled())?;
+        let waits = self.watch().record.bench().waits();
+        Ok(waits.first().map(|wait| format!("{}: {}", wait.law, wait.what)))
+    }
+
+    /// The end: producers stop, and consumers read what there is.
+    ///
+    /// # Errors
+    /// As of [`Lead::until`].
+    fn read_all(&mut self) -> io::Result<()> {
+        self.watch().record.enter(Phase::LastRead)?;
+        let hosts: Vec<HostId> = self.watch().observers.all.iter().map(|observer| observer.host).collect();
+        hosts.iter().try_for_each(|host| self.watch().observers.tell(*host, "stop"))?;
+        self.until("the producers to end", LAST_READ, |watch| {
+            hosts.iter().all(|host| watch.observers.has_said(*host, "stopped"))
+        })?;
+        hosts.iter().try_for_each(|host| self.watch().observers.tell(*host, "drain"))?;
+        let deadline = Instant::now() + LAST_READ;
+        while !self.watch().observers.look_after()? {
+            if Instant::now() > deadline {
+                return Err(io::Error::other("the consumers do not end"));
+            }
+            self.tick()?;
+        }
+        // What they have written may still be in the pipes.
+        while self.watch().listen(Instant::now() + Duration::from_secs(1))? {}
+        self.watch().record.enter(Phase::End)
+    }
+}

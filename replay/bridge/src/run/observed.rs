@@ -1,0 +1,295 @@
+//! A run that is observed: while the steps are carried out, the scenario's clients are at work, and what they and the servers show is
+//! written as a history.
+
+use std::fs::File;
+use std::io;
+use std::time::{Duration, Instant};
+
+use faultline_scenario::Scenario;
+use faultline_scenario::deployment::Deployment;
+use faultline_scenario::schedule::Schedule;
+use faultline_types::id::{FaultId, HostId};
+use faultline_types::time::Span;
+
+use super::active::ActiveFaults;
+use super::{Desk, Event, Trouble, check, run, session};
+use crate::inventory::{Inventory, RealHost};
+use crate::observe::history::{Clock, FORMAT, Header, Phase, RUN, Releases, Saw, Sees};
+use crate::observe::record::{Record, now_us};
+use crate::observe::tasks;
+use crate::observe::watch::{Lead, Observers, Watch};
+use crate::plan::{self, Deed, Plan};
+
+/// How long topics may take to come about, and then the cluster to be sound.
+const START: Duration = Duration::from_secs(300);
+/// How often Ctrl-C is looked for.
+const TICK: Duration = Duration::from_millis(50);
+
+/// What is done, and where.
+#[derive(Clone, Copy, Debug)]
+pub struct Subject<'a> {
+    /// The scenario.
+    pub scenario: &'a Scenario,
+    /// Its schedule.
+    pub schedule: &'a Schedule,
+    /// What decided it.
+    pub seed: u64,
+    /// Its steps.
+    pub plan: &'a Plan,
+    /// The real hosts.
+    pub inventory: &'a Inventory,
+}
+
+/// Whether an inventory says how observers are started.
+pub fn is_observed(inventory: &Inventory) -> bool {
+    inventory.hosts.iter().any(|host| host.observer.is_some())
+}
+
+/// Carries a plan out as [`run()`] does, with observers, and writes the history of it.
+///
+/// # Errors
+/// All that went wrong. Only after [`Trouble::Left`] something may be left on a host.
+pub fn run_observed(subject: &Subject<'_>, history: File, desk: &mut dyn Desk) -> Result<(), Vec<Trouble>> {
+    let deployment = subject.scenario.deployment();
+    let hosts = observers(subject, &deployment).map_err(|missing| vec![Trouble::Missing(missing)])?;
+    check(subject.plan, desk).map_err(|trouble| vec![trouble])?;
+    for warning in tasks::unobserved_sites(subject.scenario, &deployment) {
+        desk.remark(&format!("warning: {warning}"));
+    }
+    let mut leader = Leader::new(subject, &deployment, &hosts, history, desk).map_err(|error| vec![trouble(&error)])?;
+    leader.begin(&hosts).map_err(|error| vec![trouble(&error)])?;
+    let done = run(subject.plan, &mut leader);
+    if let Some(error) = leader.failed.take() {
+        // That ended the run; whatever else is told happened afterwards.
+        let others = done.err().into_iter().flatten().filter(|trouble| *trouble != Trouble::Interrupted);
+        return Err([trouble(&error)].into_iter().chain(others).collect());
+    }
+    done?;
+    leader.end().map_err(|error| vec![trouble(&error)])
+}
+
+/// The hosts with clients, and how the observer of each is started.
+fn observers<'a>(subject: &Subject<'a>, deployment: &Deployment) -> Result<Vec<(HostId, &'a RealHost)>, Vec<String>> {
+    let (mut found, mut missing) = (Vec::new(), tasks::missing(subject.scenario, deployment));
+    for id in tasks::hosts(deployment) {
+        let name = subject.scenario.topology.host_name(id);
+        match subject.inventory.host(name).filter(|host| host.observer.is_some()) {
+            Some(host) => found.push((id, host)),
+            None => missing.push(format!(
+                "{name}: the scenario has clients there, and the inventory no `observer`, the command that starts them"
+            )),
+        }
+    }
+    if missing.is_empty() { Ok(found) } else { Err(missing) }
+}
+
+fn trouble(error: &io::Error) -> Trouble {
+    if error.kind() == io::ErrorKind::Interrupted { Trouble::Interrupted } else { Trouble::Failed(error.to_string()) }
+}
+
+/// Leads the run through its phases, and writes down what the bridge itself does.
+struct Leader<'a> {
+    subject: &'a Subject<'a>,
+    desk: &'a mut dyn Desk,
+    deployment: &'a Deployment,
+    watch: Watch,
+    /// The faults that have a step, by their position in the history.
+    faults: Vec<FaultId>,
+    active: ActiveFaults,
+    /// When the fault phase began.
+    start: Option<Instant>,
+    failed: Option<io::Error>,
+}
+
+impl<'a> Leader<'a> {
+    /// Starts the observers, which wait for their tasks.
+    fn new(
+        subject: &'a Subject<'a>,
+        deployment: &'a Deployment,
+        hosts: &[(HostId, &RealHost)],
+        history: File,
+        desk: &'a mut dyn Desk,
+    ) -> io::Result<Self> {
+        let began_us = now_us();
+        let mut observers = Observers::default();
+        for (id, host) in hosts {
+            let command = host.observer.as_deref().unwrap_or_default();
+            observers.open(*id, &mut session::command_there(host, command), None)?;
+        }
+        let mut apart_us = 0;
+        for (id, host) in hosts {
+            let exact = observers.set_clock(*id);
+            apart_us = apart_us.max(exact.map_err(|error| io::Error::other(format!("{}: {error}", host.name)))?);
+        }
+        // What was left out did not happen, to the real hosts as little as to those that they are compared with.
+        let Subject { scenario, schedule, seed, plan, inventory } = subject;
+        let is_done = |fault: FaultId| !plan.refused.iter().any(|refusal| refusal.fault == fault);
+        let done = schedule.faults.iter().filter(|timed| is_done(timed.id)).cloned();
+        let done = Schedule { faults: done.collect() };
+        let mut done_scenario = Scenario::clone(scenario);
+        if !plan.refused.is_empty() {
+            done_scenario.drop_schedule_expectations().inspect(|remark| desk.remark(remark));
+        }
+        let done_scenario = done.written_into(&done_scenario);
+        let cluster = &scenario.cluster;
+        let header = Header {
+            history: FORMAT,
+            scenario: done_scenario.to_yaml(),
+            seed: *seed,
+            releases: Releases { kafka: cluster.kafka.version.clone(), zookeeper: cluster.zookeeper.version.clone() },
+            hosts: inventory
+                .hosts
+                .iter()
+                .filter_map(|host| Some((host.name.clone(), host.addresses.first()?.to_string())))
+                .collect(),
+            clock: Clock { began_us, apart_us },
+            sees: vec![Sees::Clients, Sees::Znodes, Sees::Roles, Sees::Brokers],
+        };
+        let record =
+            Record::new(history, &header, &done_scenario, deployment)?.with_registrations_from_store(deployment);
+        Ok(Self {
+            subject,
+            desk,
+            deployment,
+            watch: Watch { observers, record },
+            faults: done.faults.iter().map(|timed| timed.id).collect(),
+            active: ActiveFaults::default(),
+            start: None,
+            failed: None,
+        })
+    }
+
+    /// Sets the clients to work, and waits until all is well.
+    fn begin(&mut self, hosts: &[(HostId, &RealHost)]) -> io::Result<()> {
+        for process in self.deployment.own() {
+            self.watch.record.see(&process.name, Saw::Started)?;
+        }
+        // The one that makes the topics comes first: nobody else is to find them missing.
+        let admin = self.subject.scenario.workload.admin;
+        let others = hosts.iter().map(|(host, _)| *host).filter(|host| *host != admin);
+        for host in [admin].into_iter().chain(others) {
+            let tasks = tasks::of_host(host, self.subject.scenario, self.deployment, self.subject.inventory);
+            self.watch.observers.tell(host, &tasks)?;
+            self.until("the clients to begin", START, |watch| watch.observers.has_said(host, "ready"))?;
+        }
+        self.until_sound(START)
+    }
+
+    /// What follows the last step.
+    fn end(&mut self) -> io::Result<()> {
+        let end = self.subject.scenario.phases.faults.max(self.subject.schedule.end());
+        while self.since_start().is_some_and(|now| now < end) {
+            self.tick()?;
+        }
+        self.note_ended_faults()?;
+        self.desk.tell(&Event::Phase { phase: Phase::Quiet });
+        self.recover()?;
+        self.desk.tell(&Event::Phase { phase: Phase::LastRead });
+        self.read_all()?;
+        // All of it is in the file before anybody reads it.
+        self.watch.record.look()
+    }
+
+    /// Writes down what a step does.
+    fn note(&mut self, event: &Event) -> io::Result<()> {
+        match event {
+            Event::Started { .. } => {
+                self.start = Some(Instant::now());
+                self.watch.record.enter(Phase::Faults)
+            }
+            Event::Step { host, step, faults, is_begin, text, .. } => {
+                for fault in faults {
+                    let Some(timed) = self.subject.schedule.faults.iter().find(|timed| timed.id == *fault) else {
+                        continue;
+                    };
+                    if !is_begin {
+                        self.active.step_ends(*fault);
+                    } else if self.active.step_begins(*fault, timed.end()) {
+                        let (kind, text) = (timed.fault.kind().to_owned(), text.clone());
+                        let fault = self.number(*fault);
+                        self.watch.record.see(RUN, Saw::FaultBegins { fault, kind, text })?;
+                    }
+                }
+                let plan = self.subject.plan.hosts.iter().find(|plan| plan.host.name == *host);
+                let deed = plan.and_then(|plan| plan.steps.get(step.checked_sub(1)?)).map(|step| &step.deed);
+                let seen = match (deed, is_begin) {
+                    (Some(Deed::Kill { process }), true) => Some((process, Saw::Killed)),
+                    (Some(Deed::Stop { process, .. }), true) => {
+                        Some((process, Saw::Exited { why: "it was told to end".to_owned() }))
+                    }
+                    (Some(Deed::Kill { process } | Deed::Stop { process, .. }), false) => Some((process, Saw::Started)),
+                    (Some(Deed::Pause { process }), true) => Some((process, Saw::Paused)),
+                    (Some(Deed::Pause { process }), false) => Some((process, Saw::Resumed)),
+                    _ => None,
+                };
+                seen.map_or(Ok(()), |(process, saw)| self.watch.record.see(process, saw))?;
+                self.note_ended_faults()
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns the time since the beginning of the fault phase; `None` before it.
+    fn since_start(&self) -> Option<Span> {
+        self.start.map(|start| Span::from_us(start.elapsed().as_micros() as u64))
+    }
+
+    fn note_ended_faults(&mut self) -> io::Result<()> {
+        let Some(now) = self.since_start() else { return Ok(()) };
+        for fault in self.active.ended(now) {
+            let fault = self.number(fault);
+            self.watch.record.see(RUN, Saw::FaultEnds { fault })?;
+        }
+        Ok(())
+    }
+
+    /// The number of a fault in the history.
+    fn number(&self, fault: FaultId) -> u32 {
+        self.faults.iter().position(|other| *other == fault).unwrap_or_default() as u32
+    }
+}
+
+impl Lead for Leader<'_> {
+    fn watch(&mut self) -> &mut Watch {
+        &mut self.watch
+    }
+
+    fn tick(&mut self) -> io::Result<()> {
+        if self.desk.is_over() {
+            return Err(io::ErrorKind::Interrupted.into());
+        }
+        self.watch.listen(Instant::now() + TICK)?;
+        self.note_ended_faults()
+    }
+
+    fn progress(&mut self, text: &str) {
+        self.desk.remark(text);
+    }
+}
+
+impl Desk for Leader<'_> {
+    /// Who was named or can be asked goes before what was seen.
+    fn who_is(&mut self, role: &str) -> Option<String> {
+        let seen = || {
+            let process = self.watch.record.roles().resolve(plan::role(role)?, self.deployment)?;
+            Some(self.deployment.name(process).to_owned())
+        };
+        self.desk.who_is(role).or_else(seen)
+    }
+
+    fn tell(&mut self, event: &Event) {
+        if let Event::Started { .. } = event {
+            self.desk.tell(&Event::Phase { phase: Phase::Faults });
+        }
+        let noted = self.note(event);
+        self.failed = self.failed.take().or(noted.err());
+        self.desk.tell(event);
+    }
+
+    /// Called again and again while steps are carried out, and so what observers say is taken here.
+    fn is_over(&mut self) -> bool {
+        let heard = self.watch.listen(Instant::now()).and_then(|_| self.note_ended_faults());
+        self.failed = self.failed.take().or(heard.err());
+        self.failed.is_some() || self.desk.is_over()
+    }
+}

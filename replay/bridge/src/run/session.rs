@@ -1,0 +1,194 @@
+//! One host: a shell there that carries out orders of one line, and answers each with one.
+
+use std::io::{self, BufRead, BufReader, Write};
+use std::process::{Child, ChildStdin, Command, Stdio};
+use std::sync::mpsc::Sender;
+use std::thread;
+
+use crate::inventory::{Inside, RealHost, Way};
+use crate::script::quoted;
+
+/// The last line of a script that is sent. No script has it.
+const END: &str = "# end of the script #";
+
+/// What a host says.
+#[derive(Debug)]
+pub(super) struct Said {
+    /// Its position in the plan.
+    pub(super) host: usize,
+    pub(super) what: What,
+}
+
+#[derive(Debug)]
+pub(super) enum What {
+    /// An order is done, or not.
+    Answer(Answer),
+    /// Something else, such as an error of ssh.
+    Remark(String),
+    /// The connection has ended.
+    Gone,
+}
+
+/// What became of an order.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Answer {
+    /// The order: `begin 3`.
+    pub(super) order: String,
+    pub(super) is_done: bool,
+    /// What was printed, a line each.
+    pub(super) lines: Vec<String>,
+}
+
+/// A shell on a host. Dropped, it takes everything back and ends: its orders end with its input.
+#[derive(Debug)]
+pub(super) struct Session {
+    child: Child,
+    orders: Option<ChildStdin>,
+}
+
+impl Session {
+    /// Goes to a host with its script, and listens.
+    pub(super) fn open(number: usize, host: &RealHost, script: &str, to: &Sender<Said>) -> io::Result<Self> {
+        let mut child =
+            apart(&mut command(host)).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
+        let mut orders = child.stdin.take().ok_or_else(|| io::Error::other("no way to its input"))?;
+        let answers = child.stdout.take().ok_or_else(|| io::Error::other("no way to its output"))?;
+        let errors = child.stderr.take().ok_or_else(|| io::Error::other("no way to its errors"))?;
+        listen(number, errors, to.clone(), What::Remark, None);
+        listen(number, answers, to.clone(), |line| answer(&line), Some(What::Gone));
+        // A host that does not take its script is reported as gone, with what it said.
+        let _ = write!(orders, "{script}\n{END}\n");
+        Ok(Self { child, orders: Some(orders) })
+    }
+
+    /// Gives an order. That nobody takes it any more is told by [`What::Gone`].
+    pub(super) fn order(&mut self, order: &str) {
+        if let Some(orders) = &mut self.orders {
+            let _ = writeln!(orders, "{order}").and_then(|()| orders.flush());
+        }
+    }
+
+    /// No more orders: the host takes back what is left and ends.
+    pub(super) fn close(&mut self) {
+        self.orders = None;
+    }
+}
+
+impl Drop for Session {
+    fn drop(&mut self) {
+        self.close();
+        // Whoever is still at work is left at it; only what has ended is cleared away.
+        let _ = self.child.try_wait();
+    }
+}
+
+/// Lines of a host, until it has no more to say.
+fn listen(
+    host: usize,
+    from: impl io::Read + Send + 'static,
+    to: Sender<Said>,
+    what: impl Fn(String) -> What + Send + 'static,
+    last: Option<What>,
+) {
+    thread::spawn(move || {
+        for line in BufReader::new(from).split(b'\n').map_while(Result::ok) {
+            let line = String::from_utf8_lossy(&line).trim_end().to_owned();
+            if to.send(Said { host, what: what(line) }).is_err() {
+                return;
+            }
+        }
+        if let Some(what) = last {
+            // Nobody listens any more, so nobody misses it.
+            let _ = to.send(Said { host, what });
+        }
+    });
+}
+
+/// `begin 3 0 LINE|LINE`: an order, its exit status, and what was printed.
+fn answer(line: &str) -> What {
+    let mut words = line.splitn(4, ' ');
+    let (Some(verb), Some(step), Some(Ok(status))) = (words.next(), words.next(), words.next().map(str::parse::<u8>))
+    else {
+        return What::Remark(line.to_owned());
+    };
+    let order = if step == "-" { verb.to_owned() } else { format!("{verb} {step}") };
+    let lines = words.next().unwrap_or_default().split('|').filter(|line| !line.is_empty()).map(str::to_owned);
+    What::Answer(Answer { order, is_done: status == 0, lines: lines.collect() })
+}
+
+/// Keeps Ctrl-C from a command: who carries orders has to live on to take everything back.
+pub fn apart(command: &mut Command) -> &mut Command {
+    #[cfg(unix)]
+    std::os::unix::process::CommandExt::process_group(command, 0);
+    command
+}
+
+/// The command that takes a script and orders on its standard input.
+fn command(host: &RealHost) -> Command {
+    // `read` takes no more of the input than its line, so that the orders are left for the script.
+    let serve = format!(
+        "umask 077; d=/run/faultline/{name}; mkdir -p $d || exit 1; \
+         while IFS= read -r l && [ \"$l\" != {end} ]; do printf '%s\\n' \"$l\"; done >$d/sent.$$; \
+         [ \"$l\" = {end} ] || {{ rm $d/sent.$$; rmdir $d; exit 1; }}; exec sh $d/sent.$$ serve",
+        name = quoted(&host.name),
+        end = quoted(END)
+    );
+    let Way { ssh: Some(destination), .. } = &host.way else {
+        let mut here = Command::new("sh");
+        here.args(["-c", &serve]);
+        return here;
+    };
+    // As root, or by sudo without a password, which forgets where one came from.
+    let by_sudo = quoted(&format!("CONTROL=$1; export CONTROL; {serve}"));
+    let as_root =
+        format!("if [ \"$(id -u)\" = 0 ]; then {serve}; else exec sudo -n sh -c {by_sudo} sh \"$SSH_CONNECTION\"; fi");
+    let mut there = ssh(destination);
+    there.arg(format!("exec sh -c {}", quoted(&as_root)));
+    there
+}
+
+/// A command of the user's, on the host.
+pub(super) fn command_there(host: &RealHost, command: &str) -> Command {
+    let root = "s=; [ \"$(id -u)\" = 0 ] || s='sudo -n'; exec $s";
+    let inside = match &host.way.inside {
+        Inside::Machine => command.to_owned(),
+        Inside::Netns(name) => format!("{root} ip netns exec {} sh -c {}", quoted(name), quoted(command)),
+        Inside::Container(engine, name) => {
+            format!("{root} {} exec -i {} sh -c {}", engine.command(), quoted(name), quoted(command))
+        }
+    };
+    let mut there = match &host.way.ssh {
+        None => Command::new("sh"),
+        Some(destination) => ssh(destination),
+    };
+    match host.way.ssh {
+        None => there.args(["-c", &inside]),
+        Some(_) => there.arg(format!("exec sh -c {}", quoted(&inside))),
+    };
+    apart(&mut there);
+    there
+}
+
+/// The system's own ssh, which asks nobody for a password and notices a dead connection.
+fn ssh(destination: &str) -> Command {
+    let mut ssh = Command::new("ssh");
+    ssh.args(["-o", "BatchMode=yes", "-o", "ServerAliveInterval=3", "-o", "ServerAliveCountMax=3", "--", destination]);
+    ssh
+}
+
+#[test]
+fn answers_are_told_from_remarks() {
+    let answered = |order: &str, is_done, lines: &[&str]| Answer {
+        order: order.to_owned(),
+        is_done,
+        lines: lines.iter().map(|line| (*line).to_owned()).collect(),
+    };
+    let table = [
+        ("begin 3 0 ", answered("begin 3", true, &[])),
+        ("check - 1 no nft|no tc", answered("check", false, &["no nft", "no tc"])),
+    ];
+    for (line, expected) in table {
+        assert!(matches!(answer(line), What::Answer(found) if found == expected), "{line}");
+    }
+    assert!(matches!(answer("Welcome to Debian 12"), What::Remark(_)));
+}

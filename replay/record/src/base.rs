@@ -1,0 +1,27 @@
+//! Where the `base` of a scenario file is found.
+
+use std::path::Path;
+
+use faultline_scenario::{Scenario, ScenarioError, encoding, library};
+
+/// Reads a scenario file. Its `base` is of the library, or a file that is named as seen from this one.
+///
+/// # Errors
+/// The scenario or its base is invalid, or the base cannot be read.
+pub fn parse(path: &Path, text: &str) -> Result<Scenario, Vec<ScenarioError>> {
+    Scenario::parse_upon(&path.display().to_string(), text, &|name| text_of(path, name))
+}
+
+fn text_of(file: &Path, name: &str) -> Result<String, String> {
+    if !is_path(name) {
+        return library::find(name).map(|entry| entry.text.to_owned());
+    }
+    let path = file.parent().unwrap_or(Path::new("")).join(name);
+    let bytes = std::fs::read(&path).map_err(|error| format!("{}: {error}", path.display()))?;
+    encoding::decode(&bytes).map_err(|error| format!("{}: {error}", path.display()))
+}
+
+/// Whether a scenario is meant by its path and not by its name.
+pub fn is_path(name: &str) -> bool {
+    name.contains(['/', '\\', '.'])
+}

@@ -1,0 +1,257 @@
+//! The replay file: a magic word, the format version, a body in CBOR (RFC 8949), and a checksum.
+//!
+//! ```text
+//! 0   8  "FAULTLIN"
+//! 8   4  format version, little-endian
+//! 12  8  length of the body in bytes, little-endian
+//! 20  n  the record
+//! ..  8  fingerprint of the body, little-endian
+//! ```
+//!
+//! The first twenty bytes never change their meaning, so that any build can say of any file why it cannot read it, and by which
+//! build it was written.
+//!
+//! CBOR names every field and variant. A field that is gone is passed over, and one that a file lacks has its
+//! `#[serde(default)]`: so a file opens whatever the models have become. Files of format 3 do as well, see [`format3`].
+
+use std::hash::Hasher;
+use std::path::{Path, PathBuf};
+
+use faultline_types::fingerprint::Fingerprint;
+use serde::Deserialize;
+use thiserror::Error;
+
+use crate::format3;
+use crate::record::Record;
+
+const MAGIC: &[u8; 8] = b"FAULTLIN";
+/// Raised only if a build that reads this format could misread the next.
+const VERSION: u32 = 4;
+const HEADER: usize = 20;
+const CHECKSUM: usize = 8;
+
+/// Why a replay file could not be read or written.
+#[derive(Debug, Error)]
+pub enum FileError {
+    /// The operating system refused.
+    #[error("{path}: {source}")]
+    Io {
+        /// The file.
+        path: PathBuf,
+        /// What it said.
+        source: std::io::Error,
+    },
+    /// Some other kind of file.
+    #[error("{path}: not a Faultline replay file (it does not begin with `FAULTLIN`)")]
+    Foreign {
+        /// The file.
+        path: PathBuf,
+    },
+    /// A replay file of another format.
+    #[error("{path}: replay format {found}, but this build reads formats 3 and {VERSION}; replay it with {build}")]
+    OtherVersion {
+        /// The file.
+        path: PathBuf,
+        /// Its format.
+        found: u32,
+        /// Who wrote it.
+        build: String,
+    },
+    /// A replay file that is cut short or altered.
+    #[error("{path}: damaged replay file: {how}")]
+    Damaged {
+        /// The file.
+        path: PathBuf,
+        /// What is wrong with it.
+        how: String,
+    },
+}
+
+/// Writes a record. The file appears under its name only when it is complete.
+///
+/// # Errors
+/// The operating system refused.
+pub fn write(path: &Path, record: &Record) -> Result<(), FileError> {
+    let io = |source| FileError::Io { path: path.to_owned(), source };
+    let mut body = Vec::new();
+    ciborium::into_writer(record, &mut body).map_err(|error| io(std::io::Error::other(error.to_string())))?;
+    let mut bytes = Vec::with_capacity(HEADER + body.len() + CHECKSUM);
+    bytes.extend_from_slice(MAGIC);
+    bytes.extend_from_slice(&VERSION.to_le_bytes());
+    bytes.extend_from_slice(&(body.len() as u64).to_le_bytes());
+    bytes.extend_from_slice(&body);
+    bytes.extend_from_slice(&checksum(&body).to_le_bytes());
+    write_whole(path, &bytes)
+}
+
+/// Writes any file so that it appears under its name only when it is complete. Nothing stays behind if it cannot be written. What
+/// is there and no plain file, such as `/dev/null` or a pipe, is written into and never replaced.
+///
+/// # Errors
+/// The operating system refused.
+pub fn write_whole(path: &Path, bytes: &[u8]) -> Result<(), FileError> {
+    if std::fs::metadata(path).is_ok_and(|found| !found.is_file()) {
+        return std::fs::write(path, bytes).map_err(|source| FileError::Io { path: path.to_owned(), source });
+    }
+    let mut partial = path.as_os_str().to_owned();
+    partial.push(".partial");
+    let partial = PathBuf::from(partial);
+    std::fs::write(&partial, bytes).and_then(|()| std::fs::rename(&partial, path)).map_err(|source| {
+        // What is told is why it could not be written; that a rest may stay behind is no news beside that.
+        let _ = std::fs::remove_file(&partial);
+        FileError::Io { path: path.to_owned(), source }
+    })
+}
+
+/// Reads a record.
+///
+/// # Errors
+/// The file cannot be read, is no replay file, has another format, or is damaged.
+pub fn read(path: &Path) -> Result<Record, FileError> {
+    let bytes = std::fs::read(path).map_err(|source| FileError::Io { path: path.to_owned(), source })?;
+    parse(path, &bytes)
+}
+
+/// Whether a file's bytes are those of a replay file, of whatever version.
+pub fn is_replay(bytes: &[u8]) -> bool {
+    bytes.starts_with(MAGIC)
+}
+
+fn parse(path: &Path, bytes: &[u8]) -> Result<Record, FileError> {
+    let damaged = |how: String| FileError::Damaged { path: path.to_owned(), how };
+    if !is_replay(bytes) {
+        return Err(FileError::Foreign { path: path.to_owned() });
+    }
+    if bytes.len() < HEADER {
+        return Err(damaged(format!("{} bytes, too short for a header", bytes.len())));
+    }
+    let found = u32::from_le_bytes(bytes[8..12].try_into().expect("four bytes were sliced"));
+    if found != VERSION && found != 3 {
+        let build = writer(found, &bytes[HEADER..]);
+        return Err(FileError::OtherVersion { path: path.to_owned(), found, build });
+    }
+    let length = u64::from_le_bytes(bytes[12..HEADER].try_into().expect("eight bytes were sliced"));
+    let rest = &bytes[HEADER..];
+    if length.checked_add(CHECKSUM as u64) != Some(rest.len() as u64) {
+        return Err(damaged(format!("{} bytes follow the header, {length} + {CHECKSUM} were announced", rest.len())));
+    }
+    let (body, sum) = rest.split_at(rest.len() - CHECKSUM);
+    if checksum(body).to_le_bytes() != sum {
+        return Err(damaged("the checksum does not match".to_owned()));
+    }
+    let (record, used) = if found == 3 { format3(body) } else { format4(body) }.map_err(&damaged)?;
+    if used != body.len() {
+        return Err(damaged(format!("{} bytes after the record", body.len() - used)));
+    }
+    Ok(record)
+}
+
+/// The record, and how many bytes it took.
+fn format4(body: &[u8]) -> Result<(Record, usize), String> {
+    let mut rest = body;
+    let record = ciborium::from_reader(&mut rest).map_err(|error| match error {
+        ciborium::de::Error::Semantic(_, what) => what,
+        error => format!("no CBOR: {error}"),
+    })?;
+    Ok((record, body.len() - rest.len()))
+}
+
+/// The same of a file of format 3.
+fn format3(body: &[u8]) -> Result<(Record, usize), String> {
+    let (value, used) = format3::read(body)?;
+    let record = value.deserialized().map_err(|ciborium::value::Error::Custom(what)| what)?;
+    Ok((record, used))
+}
+
+/// The build that wrote a body of another format: it was the first thing in it before there were names, and has one since.
+fn writer(format: u32, body: &[u8]) -> String {
+    #[derive(Deserialize)]
+    struct Written {
+        build: String,
+    }
+    let build = if format < 3 {
+        let config = bincode::config::standard().with_limit::<1024>();
+        bincode::serde::decode_from_slice(body, config).ok().map(|(build, _)| build)
+    } else {
+        ciborium::from_reader(body).ok().map(|written: Written| written.build)
+    };
+    build.unwrap_or_else(|| "the build that wrote it".to_owned())
+}
+
+fn checksum(body: &[u8]) -> u64 {
+    let mut fingerprint = Fingerprint::default();
+    fingerprint.write(body);
+    fingerprint.value()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use super::*;
+
+    #[test]
+    fn a_file_of_another_format_names_the_build_that_wrote_it() {
+        let old =
+            bincode::serde::encode_to_vec("faultline 0.0.1", bincode::config::standard()).expect("text is encoded");
+        let mut coming = Vec::new();
+        let fields = BTreeMap::from([("build", "faultline 9.0.0 (abc)"), ("more", "")]);
+        ciborium::into_writer(&fields, &mut coming).expect("it is encoded");
+        for (version, body, build) in [(2, old, "faultline 0.0.1"), (5, coming, "faultline 9.0.0 (abc)")] {
+            let said = complaint(&framed(version, body.len() as u64, &body, checksum(&body)));
+            assert!(said.ends_with(&format!("; replay it with {build}")), "{said}");
+        }
+    }
+
+    #[cfg(unix)]
+    #[test]
+    fn what_is_no_plain_file_is_not_replaced() {
+        use std::os::unix::fs::FileTypeExt;
+        let folder = tempfile::tempdir().expect("there is room for a folder");
+        let path = folder.path().join("socket");
+        let _listener = std::os::unix::net::UnixListener::bind(&path).expect("a socket can be made");
+        assert!(write_whole(&path, b"text").is_err(), "a socket cannot be opened as a file");
+        let kind = std::fs::metadata(&path).expect("it is still there").file_type();
+        assert!(kind.is_socket(), "{kind:?}");
+    }
+
+    fn complaint(bytes: &[u8]) -> String {
+        parse(Path::new("x.flt"), bytes).expect_err("the bytes are not a replay file").to_string()
+    }
+
+    fn framed(version: u32, announced: u64, body: &[u8], sum: u64) -> Vec<u8> {
+        let mut bytes = MAGIC.to_vec();
+        bytes.extend_from_slice(&version.to_le_bytes());
+        bytes.extend_from_slice(&announced.to_le_bytes());
+        bytes.extend_from_slice(body);
+        bytes.extend_from_slice(&sum.to_le_bytes());
+        bytes
+    }
+
+    #[test]
+    fn every_kind_of_bad_file_is_named() {
+        let body = [0xff; 9];
+        let table: [(Vec<u8>, &str); 6] = [
+            (b"PK\x03\x04".to_vec(), "x.flt: not a Faultline replay file (it does not begin with `FAULTLIN`)"),
+            (MAGIC.to_vec(), "x.flt: damaged replay file: 8 bytes, too short for a header"),
+            (
+                framed(9, 9, &body, 0),
+                "x.flt: replay format 9, but this build reads formats 3 and 4; replay it with the build that wrote it",
+            ),
+            (
+                framed(VERSION, 10, &body, 0),
+                "x.flt: damaged replay file: 17 bytes follow the header, 10 + 8 were announced",
+            ),
+            (framed(VERSION, 9, &body, 0), "x.flt: damaged replay file: the checksum does not match"),
+            (
+                framed(VERSION, u64::MAX, &body, 0),
+                "x.flt: damaged replay file: 17 bytes follow the header, 18446744073709551615 + 8 were announced",
+            ),
+        ];
+        for (bytes, expected) in table {
+            assert_eq!(complaint(&bytes), expected);
+        }
+        let undecodable = complaint(&framed(VERSION, 9, &body, checksum(&body)));
+        assert!(undecodable.starts_with("x.flt: damaged replay file: "), "{undecodable}");
+    }
+}

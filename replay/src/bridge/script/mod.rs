@@ -1,6 +1,0 @@
-//! The steps of a host as a shell script. Exports share these scripts, so they are in `scenarios`.
-
-pub use scenarios::bridge::script::*;
-
-#[cfg(all(test, target_os = "linux"))]
-mod tests;

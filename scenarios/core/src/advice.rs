@@ -1,0 +1,199 @@
+//! Settings that are valid, and that an operator may want to change before a partition comes.
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use faultline_types::kafka::kraft::readers::Reader;
+use faultline_types::time::Span;
+
+use crate::cluster::ZooKeeperServer;
+use crate::scenario::Scenario;
+use crate::units::show_span;
+
+/// The default of `zookeeper.session.timeout.ms` since Kafka 2.5 (KIP-537).
+const SESSION_MS: u32 = 18_000;
+/// `tickTime` of ZooKeeper's sample file; without a line it is 3000.
+const TICK_MS: u32 = 2_000;
+/// A follower that is a tick late is given up at a lower `syncLimit`.
+const LEAST_SYNC_LIMIT: u32 = 2;
+
+/// Returns a warning for each setting of the cluster that does less in its Kafka release than it seems to.
+pub fn ineffective_settings(scenario: &Scenario) -> Vec<String> {
+    let kafka = &scenario.cluster.kafka;
+    let mut warnings = Vec::new();
+    let topics = [("the topics", u32::from(scenario.workload.replication_factor))];
+    let has_groups = !scenario.workload.groups().is_empty();
+    let offsets = kafka.brokers.first().filter(|_| has_groups).map(|it| it.config.offsets_topic_replication_factor);
+    for (topics, factor) in topics.into_iter().chain(offsets.map(|factor| ("__consumer_offsets", factor))) {
+        let (configured, effective) = (kafka.min_isr(u32::MAX), kafka.min_isr(factor));
+        if effective < configured {
+            warnings.push(format!(
+                "`min.insync.replicas={configured}` exceeds the replication factor of {topics}, so Kafka uses {effective} \
+                 there. Raise the replication factor to get the configured durability."
+            ));
+        }
+    }
+    let Some(quorum) = &kafka.quorum else { return warnings };
+    warnings.extend(quorum.misplaced.iter().map(ToString::to_string));
+    let (release, defaults) = (kafka.kraft_release(), kafka.broker_defaults().values());
+    let changed = kafka.brokers.iter().flat_map(|it| it.config.values()).filter(|value| !defaults.contains(value));
+    let ignored: BTreeSet<&str> =
+        changed.map(|(option, _)| option).filter(|option| release.reader(option) == Reader::Nobody).collect();
+    if !ignored.is_empty() {
+        let names: Vec<String> = ignored.iter().map(|option| format!("`{option}`")).collect();
+        warnings.push(format!("Kafka {release} ignores {} in KRaft mode.", names.join(", ")));
+    }
+    if !release.rules().fails_over_log_dirs && kafka.brokers.iter().any(|it| it.config.log_dirs.paths().len() > 1) {
+        warnings.push(format!(
+            "Kafka {release} does not fail over a failed log directory in KRaft mode: the partitions that a broker leads \
+             there stay unavailable until it is stopped. Upgrade to 3.7 or later (KIP-858), or use one log directory."
+        ));
+    }
+    warnings
+}
+
+/// A cut between sites that leaves neither side with a quorum can end the sessions of brokers.
+///
+/// The leader of the ensemble notices only after `syncLimit` ticks and up to one more that it has lost its quorum (`Leader.lead`), and
+/// closes sessions that expire before then (`SessionTrackerImpl.run` asks for no quorum). Its side wins the election after the heal,
+/// since its log is longer, and commits what it had proposed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SessionsAtRisk {
+    sync_limit: u32,
+    tick_time: u32,
+    /// The shortest session of a broker, as the ensemble grants it.
+    session: Span,
+    /// The setting that prevents it, as a line of its file, and the file.
+    remedy: Option<(String, &'static str)>,
+}
+
+impl SessionsAtRisk {
+    /// Whether the scenario's cluster is at risk.
+    pub fn of(scenario: &Scenario) -> Option<Self> {
+        if !splits_in_halves(scenario) || !outlives(scenario) {
+            return None;
+        }
+        let config = &scenario.cluster.zookeeper.config;
+        Some(Self {
+            sync_limit: config.sync_limit,
+            tick_time: config.tick_time,
+            session: shortest_session(scenario)?,
+            remedy: remedy(scenario),
+        })
+    }
+
+    /// How long a leader without a quorum may stay in office.
+    fn in_office(&self) -> Span {
+        in_office(self.sync_limit, self.tick_time)
+    }
+}
+
+impl fmt::Display for SessionsAtRisk {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (session, in_office) = (show_span(self.session), show_span(self.in_office()));
+        let verb = if self.in_office() < self.session { "may end" } else { "ends" };
+        write!(
+            f,
+            "a cut between the sites {verb} brokers' ZooKeeper sessions, although neither side has a quorum: a cut-off leader stays in \
+             office for up to (`syncLimit` {} + 1) x `tickTime` {} ms = {in_office}, and a session lasts {session}. Partition leaders \
+             and the controller move then, and two controllers can be active at once.",
+            self.sync_limit, self.tick_time
+        )?;
+        match &self.remedy {
+            Some((line, file)) => write!(f, " `{line}` in {file} prevents it."),
+            None => write!(f, " A longer `zookeeper.session.timeout.ms` within `maxSessionTimeout` prevents it."),
+        }
+    }
+}
+
+/// Whether one site holds exactly half of the servers, so that a cut around it leaves no quorum anywhere.
+fn splits_in_halves(scenario: &Scenario) -> bool {
+    let servers = &scenario.cluster.zookeeper.servers;
+    let site = |server: &ZooKeeperServer| scenario.topology.hosts[usize::from(server.host.0)].site;
+    let at = |here| servers.iter().filter(|server| site(server) == here).count();
+    !servers.is_empty() && scenario.topology.site_ids().any(|here| at(here) * 2 == servers.len())
+}
+
+fn in_office(sync_limit: u32, tick_time: u32) -> Span {
+    Span::from_ms(u64::from(tick_time)) * (u64::from(sync_limit) + 1)
+}
+
+fn shortest_session(scenario: &Scenario) -> Option<Span> {
+    let config = &scenario.cluster.zookeeper.config;
+    let brokers = scenario.cluster.kafka.brokers.iter();
+    brokers.map(|broker| config.negotiate(broker.config.zookeeper_session_timeout())).min()
+}
+
+/// Whether a leader without a quorum can see a session expire. An idle client pings once in a third of its session, so that two thirds
+/// may be left when the cut begins.
+fn outlives(scenario: &Scenario) -> bool {
+    let config = &scenario.cluster.zookeeper.config;
+    let left = shortest_session(scenario).map(|session| session.scaled(2, 3));
+    left.is_some_and(|left| in_office(config.sync_limit, config.tick_time) > left)
+}
+
+/// The first single setting that prevents it: back to a usual value where one is unusual, else what is still long enough.
+fn remedy(scenario: &Scenario) -> Option<(String, &'static str)> {
+    let config = &scenario.cluster.zookeeper.config;
+    let enough = u32::try_from(in_office(config.sync_limit, config.tick_time).scaled(3, 2).as_ms()).ok();
+    let session = |ms: u32| {
+        let mut changed = scenario.clone();
+        for broker in &mut changed.cluster.kafka.brokers {
+            broker.config.zookeeper_session_timeout_ms = broker.config.zookeeper_session_timeout_ms.max(ms);
+        }
+        (changed, format!("zookeeper.session.timeout.ms={ms}"), "server.properties")
+    };
+    let tick = || {
+        let mut changed = scenario.clone();
+        changed.cluster.zookeeper.config.tick_time = config.tick_time.min(TICK_MS);
+        (changed, format!("tickTime={TICK_MS}"), "zoo.cfg")
+    };
+    let sync = |limit: u32| {
+        let mut changed = scenario.clone();
+        changed.cluster.zookeeper.config.sync_limit = limit;
+        (changed, format!("syncLimit={limit}"), "zoo.cfg")
+    };
+    let limits = (LEAST_SYNC_LIMIT..config.sync_limit).rev().map(sync);
+    let mut candidates = [session(SESSION_MS), tick()].into_iter().chain(limits).chain(enough.map(session));
+    candidates.find(|(changed, ..)| !outlives(changed)).map(|(_, line, file)| (line, file))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::library;
+
+    /// The warning for the article's cluster with these settings.
+    fn advice(tick_time: u32, sync_limit: u32, session_ms: u32) -> Option<String> {
+        let mut scenario = library::find("wan-cut-zero-controllers").unwrap().scenario().unwrap();
+        let config = &mut scenario.cluster.zookeeper.config;
+        (config.tick_time, config.sync_limit) = (tick_time, sync_limit);
+        for broker in &mut scenario.cluster.kafka.brokers {
+            broker.config.zookeeper_session_timeout_ms = session_ms;
+        }
+        SessionsAtRisk::of(&scenario).map(|advice| advice.to_string())
+    }
+
+    #[test]
+    fn a_leader_that_outlives_sessions_is_warned_of_with_the_setting_that_prevents_it() {
+        assert_eq!(advice(2_000, 5, 18_000), None);
+        for (settings, verb, remedy) in [
+            ((3_000, 5, 18_000), "ends", "`tickTime=2000` in zoo.cfg prevents it."),
+            ((2_000, 10, 18_000), "ends", "`syncLimit=5` in zoo.cfg prevents it."),
+            ((2_000, 7, 18_000), "may end", "`syncLimit=5` in zoo.cfg prevents it."),
+            ((2_000, 5, 6_000), "ends", "`zookeeper.session.timeout.ms=18000` in server.properties prevents it."),
+            ((10_000, 2, 30_000), "ends", "`tickTime=2000` in zoo.cfg prevents it."),
+        ] {
+            let text = advice(settings.0, settings.1, settings.2).expect("a warning");
+            assert!(text.starts_with(&format!("a cut between the sites {verb} brokers'")), "{settings:?}: {text}");
+            assert!(text.ends_with(remedy), "{settings:?}: {text}");
+        }
+    }
+
+    #[test]
+    fn where_one_side_keeps_a_quorum_there_is_nothing_to_warn_of() {
+        let mut scenario = library::find("three-zookeepers-2-1").unwrap().scenario().unwrap();
+        scenario.cluster.zookeeper.config.tick_time = 3_000;
+        assert_eq!(SessionsAtRisk::of(&scenario), None);
+    }
+}

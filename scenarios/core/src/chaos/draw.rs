@@ -1,0 +1,435 @@
+//! One draw for each kind: this is the only place that knows how a kind becomes a fault.
+
+use faultline_types::random::Random;
+use faultline_types::time::Span;
+
+use super::aim::Aim;
+use super::story::Story;
+use super::{ChaosKind, ChaosProfile};
+use crate::choice::{Shape, server_hosts};
+use crate::deployment::{Process, ProcessKind};
+use crate::fault::{
+    DiskOps, DnsAnswer, Errno, Fault, HostSelector, LostRoute, Mode, Place, Ports, ProcessSelector, Route, Unsynced,
+};
+use crate::netem::{Correlated, Distribution, Loss, Netem, Slot};
+use crate::scenario::Scenario;
+use crate::schedule::Planned;
+use crate::topology::SiteId;
+use crate::units::Share;
+
+/// How long a flapping route is cut, and sound, at a time.
+const FLAP: (Span, Span) = (Span::from_ms(50), Span::from_secs(15));
+/// The same for a host: also longer than sessions last.
+const HOST_FLAP: (Span, Span) = (Span::from_ms(50), Span::from_secs(40));
+/// How long a service may take to end before systemd kills it.
+const GRACE: (Span, Span) = (Span::from_secs(1), Span::from_secs(90));
+/// Bits a second of a narrow WAN: from a modem's to half of a good line's.
+const RATE: (u64, u64) = (64_000, 50_000_000);
+/// Bytes that a full disk has left: some to begin with, so that a write may come through in parts.
+const LEAVE: (u64, u64) = (1, 10_000_000);
+/// How far a wall clock jumps: from what NTP corrects by stepping to a wrong time zone.
+const JUMP: (Span, Span) = (Span::from_ms(130), Span::from_secs(12 * 3600));
+/// Between two jumps of a clock that jumps to and fro.
+const STROBE: (Span, Span) = (Span::from_ms(200), Span::from_secs(10));
+/// Parts per million of a bad clock: from a poor crystal to a virtual machine that is starved.
+const DRIFT: (u64, u64) = (100, 50_000);
+/// Pauses of a garbage collector that cannot keep up.
+const GC: (Span, Span) = (Span::from_ms(200), Span::from_secs(20));
+/// What an input costs a starved process.
+const CPU: (Span, Span) = (Span::from_us(100), Span::from_ms(50));
+/// From one turn of a shared medium to the next.
+const SLOT: (Span, Span) = (Span::from_ms(1), Span::from_ms(500));
+/// Bytes a second, and requests, of a disk behind a quota.
+const DISK_RATE: (u64, u64) = (20_000, 50_000_000);
+const IOPS: (u64, u64) = (5, 500);
+
+/// How long something without duration lasts.
+pub(super) const MOMENT: Span = Span::from_ms(1);
+
+impl ChaosProfile {
+    /// What `kind` comes to at that time for so long: one fault, or one for each machine that fails with the others. The order of
+    /// the draws is part of every schedule.
+    pub(super) fn draw_kind(
+        &self,
+        kind: ChaosKind,
+        scenario: &Scenario,
+        aim: &Aim<'_>,
+        (at, duration): (Span, Span),
+        random: &mut Random,
+    ) -> Vec<Planned> {
+        let server = |random: &mut Random| aim.server(random);
+        let host = |random: &mut Random| HostSelector::Of(aim.server(random));
+        let on_wan = |netem, random: &mut Random| Fault::Impair { route: mostly_both_ways(scenario, random), netem };
+        let split = |shapes: &[Shape], random: &mut Random| split(shapes, scenario, random);
+        let story = |random| Story::new(scenario, aim, at, random);
+        let fault = match kind {
+            ChaosKind::WanCut => Fault::cut(wan(scenario, true, random)),
+            ChaosKind::OneWayCut => Fault::cut(wan(scenario, false, random)),
+            ChaosKind::Isolate => Fault::cut(isolation(scenario, aim, random)),
+            ChaosKind::PairCut => Fault::cut(pair(scenario, aim, random)),
+            ChaosKind::ZooKeeperCut => Fault::cut(to_ensemble(scenario, aim, random)),
+            ChaosKind::ClientCut => Fault::cut(to_clients(scenario, aim, random)),
+            ChaosKind::RejectingCut => {
+                let mode = *random.pick(&[Mode::Reset, Mode::Refuse, Mode::NewOnly]);
+                Fault::Cut { route: mostly_both_ways(scenario, random), mode }
+            }
+            ChaosKind::Split => split(&[Shape::Halves, Shape::One, Shape::Majority, Shape::MinorityThird], random),
+            ChaosKind::Bridge => split(&[Shape::Bridge], random),
+            ChaosKind::Ring => split(&[Shape::MajoritiesRing], random),
+            ChaosKind::Primaries => split(&[Shape::Primaries], random),
+
+            ChaosKind::Loss => on_wan(Netem::loss(share(self.loss, random)), random),
+            ChaosKind::Burst => on_wan(bursts(random), random),
+            ChaosKind::Delay => on_wan(jittered(self.delay, random), random),
+            ChaosKind::Duplicate => on_wan(Netem { duplicate: self.some(random), ..Netem::default() }, random),
+            ChaosKind::Corrupt => on_wan(Netem { corrupt: self.some(random), ..Netem::default() }, random),
+            ChaosKind::Reorder => {
+                let reorder = self.some(random);
+                on_wan(Netem { reorder, ..Netem::delay(log_span(self.delay, random)) }, random)
+            }
+            ChaosKind::Rate => {
+                let rate = random.log_uniform(RATE.0, RATE.1) / 1_000 * 1_000;
+                on_wan(Netem { rate: Some(rate), ..Netem::default() }, random)
+            }
+            ChaosKind::Slot => on_wan(Netem { slot: Some(slot(random)), ..Netem::default() }, random),
+            ChaosKind::ZooKeeperDelay => self.slow(to_ensemble(scenario, aim, random), random),
+            ChaosKind::HostDelay => self.slow(isolation(scenario, aim, random), random),
+            ChaosKind::PairDelay => self.slow(pair(scenario, aim, random), random),
+            ChaosKind::MtuHole => {
+                let above = random.within(68, 1_499) as u32;
+                Fault::MtuHole { route: mostly_both_ways(scenario, random), above }
+            }
+            ChaosKind::FlowLoss => {
+                let flows = Share::from_ppm(random.within(5, 60) as u32 * 10_000);
+                let packets = if random.chance(1, 2) { Share::ALL } else { share(self.loss, random) };
+                Fault::FlowLoss { route: mostly_both_ways(scenario, random), flows, packets }
+            }
+            ChaosKind::Flap => {
+                let (down, up) = (log_span(FLAP, random), log_span(FLAP, random));
+                Fault::Flap { route: mostly_both_ways(scenario, random), down, up }
+            }
+            ChaosKind::HostFlap => {
+                let (down, up) = (log_span(HOST_FLAP, random), log_span(HOST_FLAP, random));
+                Fault::Flap { route: isolation(scenario, aim, random), down, up }
+            }
+            ChaosKind::RouteLost => {
+                let kind = *random.pick(&[LostRoute::Blackhole, LostRoute::Unreachable, LostRoute::Prohibit]);
+                Fault::RouteLost { route: mostly_both_ways(scenario, random), kind }
+            }
+            ChaosKind::Reset => Fault::ResetConnections(wan(scenario, true, random)),
+            ChaosKind::HostReset => return resets(scenario, aim, (at, duration), random),
+            ChaosKind::LinkDown => Fault::LinkDown { host: host(random) },
+            ChaosKind::Dns => {
+                let servers = server_hosts(scenario);
+                let answer = match random.below(4) {
+                    0 => DnsAnswer::Error,
+                    1 => DnsAnswer::Timeout,
+                    2 => DnsAnswer::Stale,
+                    _ => DnsAnswer::Host(*random.pick(&servers)),
+                };
+                Fault::Dns { host: host(random), name: *random.pick(&servers), answer }
+            }
+
+            ChaosKind::Kill => Fault::Kill { process: server(random) },
+            ChaosKind::KillMirror | ChaosKind::CutMirror => {
+                let Some(worker) = worker(scenario, random) else { return Vec::new() };
+                if kind == ChaosKind::KillMirror {
+                    Fault::Kill { process: ProcessSelector::Process(worker.id) }
+                } else {
+                    let from = vec![Place::Host(HostSelector::Host(worker.host))];
+                    Fault::cut(Route { from, to: Vec::new(), both_ways: true, ports: Ports::default() })
+                }
+            }
+            ChaosKind::Stop => {
+                let grace = log_span(GRACE, random).min(duration);
+                Fault::Stop { process: server(random), grace }
+            }
+            ChaosKind::Restart => {
+                let grace = log_span(GRACE, random).min(duration);
+                let delay = Span::from_ms(random.span(Span::ZERO, duration - grace).as_ms());
+                Fault::Restart { process: server(random), grace, delay }
+            }
+            ChaosKind::RollingRestart => return rolling_restart(scenario, (at, duration)),
+            ChaosKind::Pause => Fault::Pause { process: server(random) },
+            ChaosKind::Gc => {
+                let (pause, work) = (log_span(GC, random), log_span(GC, random));
+                Fault::Gc { process: server(random), pause, period: pause + work }
+            }
+            ChaosKind::Cpu => {
+                let delay = log_span(CPU, random);
+                Fault::Cpu { process: server(random), delay }
+            }
+            ChaosKind::AuthFailed => Fault::AuthFailed { process: aim.broker(random) },
+            ChaosKind::DeleteController => Fault::DeleteController,
+            ChaosKind::DamageIndexes => Fault::DamageIndexes { process: aim.broker(random) },
+            // Raft rests on the disks of its voters: what a cluster does that forgets its metadata says nothing about Kafka.
+            ChaosKind::LoseDisk if scenario.cluster.kafka.quorum.is_some() => {
+                Fault::LoseDisk { process: aim.broker(random) }
+            }
+            ChaosKind::LoseDisk => Fault::LoseDisk { process: server(random) },
+            ChaosKind::ChangeVoters => return change_voters(scenario, (at, duration), random),
+            ChaosKind::ReplaceController => return replace_controller(scenario, (at, duration), random),
+            ChaosKind::UpgradeKraftVersion => return upgrade_kraft_version(scenario, (at, duration), random),
+
+            ChaosKind::HostCrash => Fault::HostCrash { host: host(random), unsynced: Unsynced::Torn },
+            ChaosKind::SiteCrash => return site_crash(scenario, (at, duration), random),
+            ChaosKind::SlowDisk => {
+                let latency = log_span(self.disk_latency, random);
+                Fault::SlowDisk { host: host(random), read: latency, sync: latency }
+            }
+            ChaosKind::LimitDisk => {
+                let rate = |random: &mut Random| Some(random.log_uniform(DISK_RATE.0, DISK_RATE.1) / 1_000 * 1_000);
+                let (read, write) = (rate(random), rate(random));
+                let iops = random.chance(1, 2).then(|| random.log_uniform(IOPS.0, IOPS.1) as u32);
+                Fault::DiskRate { host: host(random), read, write, iops }
+            }
+            ChaosKind::StallDisk => Fault::StallDisk { host: host(random) },
+            ChaosKind::FailDisk => {
+                let errno = *random.pick(&[Errno::Io, Errno::NoSpace, Errno::ReadOnly]);
+                Fault::FailDisk { host: host(random), dir: None, errno, ops: DiskOps::of(errno), share: Share::ALL }
+            }
+            ChaosKind::FillDisk => {
+                let leave = random.log_uniform(LEAVE.0, LEAVE.1);
+                Fault::FillDisk { host: host(random), leave }
+            }
+            ChaosKind::ClockJump => {
+                let by_ns = jump(random);
+                Fault::ClockJump { host: host(random), by_ns }
+            }
+            ChaosKind::ClockStrobe => {
+                let by_ns = jump(random);
+                Fault::ClockStrobe { host: host(random), by_ns, period: log_span(STROBE, random) }
+            }
+            ChaosKind::ClockDrift => {
+                let ppm = random.log_uniform(DRIFT.0, DRIFT.1) as i32 * sign(random) as i32;
+                Fault::ClockDrift { host: host(random), ppm }
+            }
+
+            ChaosKind::OustedController => return story(random).ousted_controller(),
+            ChaosKind::BadReturn => return story(random).bad_return(),
+            ChaosKind::SeeSaw => return story(random).see_saw(),
+            ChaosKind::DeafBroker => return story(random).deaf_broker(),
+            ChaosKind::RoughSync => return story(random).rough_sync(),
+            ChaosKind::DarkReturn => return story(random).dark_return(),
+        };
+        vec![Planned::new(at, duration, fault)]
+    }
+
+    /// Packets of the route come late.
+    fn slow(&self, route: Route, random: &mut Random) -> Fault {
+        Fault::Impair { route, netem: Netem::delay(log_span(self.delay, random)) }
+    }
+
+    /// Some of the packets.
+    fn some(&self, random: &mut Random) -> Correlated {
+        Correlated::independent(share(self.loss, random))
+    }
+}
+
+/// A worker of a mirror, if there is one.
+fn worker(scenario: &Scenario, random: &mut Random) -> Option<Process> {
+    let mut processes = scenario.deployment().processes;
+    processes.retain(|process| matches!(process.kind, ProcessKind::Mirror { .. }));
+    (!processes.is_empty()).then(|| random.pick(&processes).clone())
+}
+
+/// The process of a controller, and whether it votes at first.
+fn controller(scenario: &Scenario, random: &mut Random) -> Option<(ProcessSelector, bool)> {
+    let controllers: Vec<_> = scenario.deployment().controllers().collect();
+    let (node, process) = *controllers.get(random.below(controllers.len().max(1) as u64) as usize)?;
+    let initial = scenario.cluster.kafka.quorum.as_ref().and_then(|quorum| quorum.initial.as_ref());
+    Some((ProcessSelector::Process(process), initial.is_some_and(|initial| initial.contains(&node))))
+}
+
+/// A vote is taken away and comes back, or the other way round.
+fn change_voters(scenario: &Scenario, (at, duration): (Span, Span), random: &mut Random) -> Vec<Planned> {
+    let Some((process, votes)) = controller(scenario, random) else { return Vec::new() };
+    let (add, remove) = (Fault::AddController { process }, Fault::RemoveController { process });
+    let (first, second) = if votes { (remove, add) } else { (add, remove) };
+    vec![Planned::new(at, Span::ZERO, first), Planned::new(at + duration, Span::ZERO, second)]
+}
+
+/// The log is to tell who votes, and then it does: somebody votes no longer for a while.
+fn upgrade_kraft_version(scenario: &Scenario, (at, duration): (Span, Span), random: &mut Random) -> Vec<Planned> {
+    let Some((process, _)) = controller(scenario, random) else { return Vec::new() };
+    let third = Span::from_ms((duration / 3).as_ms().max(1));
+    vec![
+        Planned::new(at, Span::ZERO, Fault::UpgradeKraftVersion),
+        Planned::new(at + third, Span::ZERO, Fault::RemoveController { process }),
+        Planned::new(at + duration, Span::ZERO, Fault::AddController { process }),
+    ]
+}
+
+/// The old self of a controller votes no longer, and the new one does when it has had some time to catch up.
+fn replace_controller(scenario: &Scenario, (at, duration): (Span, Span), random: &mut Random) -> Vec<Planned> {
+    let Some((process, _)) = controller(scenario, random) else { return Vec::new() };
+    let third = Span::from_ms((duration / 3).as_ms().max(1));
+    vec![
+        Planned::new(at, third, Fault::LoseDisk { process }),
+        Planned::new(at + third, Span::ZERO, Fault::RemoveController { process }),
+        Planned::new(at + duration, Span::ZERO, Fault::AddController { process }),
+    ]
+}
+
+/// All servers of a site lose power.
+fn site_crash(scenario: &Scenario, (at, duration): (Span, Span), random: &mut Random) -> Vec<Planned> {
+    let site = *random.pick(&scenario.topology.site_ids().collect::<Vec<_>>());
+    let servers = server_hosts(scenario);
+    let mut hosts: Vec<_> = scenario.topology.hosts_of(site).filter(|host| servers.contains(host)).collect();
+    if hosts.is_empty() {
+        hosts.push(*random.pick(&servers));
+    }
+    let unsynced = unsynced(random);
+    let crash = |host| Fault::HostCrash { host: HostSelector::Host(host), unsynced };
+    hosts.into_iter().map(|host| Planned::new(at, duration, crash(host))).collect()
+}
+
+/// One broker after the other.
+fn rolling_restart(scenario: &Scenario, (at, duration): (Span, Span)) -> Vec<Planned> {
+    let brokers = &scenario.cluster.kafka.brokers;
+    // Whole milliseconds, as all times are.
+    let every = Span::from_ms((duration / brokers.len().max(1) as u64).as_ms().max(1));
+    let restart = |id| Fault::Restart { process: ProcessSelector::Broker(id), grace: every, delay: Span::ZERO };
+    let one = |(number, id)| Planned::new(at + every * number, every, restart(id));
+    let ids = (0..).zip(brokers.iter().map(|broker| broker.id));
+    ids.map(one).filter(|planned| planned.at + planned.duration <= scenario.phases.faults).collect()
+}
+
+/// Packets come late, and mostly not all by the same time.
+fn jittered(delay: (Span, Span), random: &mut Random) -> Netem {
+    let delay = log_span(delay, random);
+    let jitter = Span::from_us((delay.as_ns() / 1_000) * random.below(3) / 4);
+    // Without jitter there is nothing to be distributed.
+    let distribution = if jitter == Span::ZERO { Distribution::Uniform } else { Distribution::Normal };
+    Netem { jitter, distribution, ..Netem::delay(delay) }
+}
+
+/// Good until a burst of 4 to 100 packets begins, in which all but a few are lost.
+fn bursts(random: &mut Random) -> Netem {
+    let p = Share::from_ppm(random.within(1, 20) as u32 * 1_000);
+    let r = Share::from_ppm(random.within(1, 25) as u32 * 10_000);
+    let (one_minus_h, one_minus_k) = (Share::from_ppm(950_000), Share::NONE);
+    Netem { loss: Loss::GilbertElliott { p, r, one_minus_h, one_minus_k }, ..Netem::default() }
+}
+
+fn slot(random: &mut Random) -> Slot {
+    let (a, b) = (log_span(SLOT, random), log_span(SLOT, random));
+    Slot { min: a.min(b), max: a.max(b), packets: random.within(1, 64) as u32, bytes: 0 }
+}
+
+/// How far a clock jumps, in nanoseconds.
+fn jump(random: &mut Random) -> i64 {
+    log_span(JUMP, random).as_ms() as i64 * 1_000_000 * sign(random)
+}
+
+fn sign(random: &mut Random) -> i64 {
+    if random.chance(1, 2) { 1 } else { -1 }
+}
+
+/// What a power loss leaves of what was not synced: mostly a part.
+pub(super) fn unsynced(random: &mut Random) -> Unsynced {
+    [Unsynced::Torn, Unsynced::Lose, Unsynced::Keep][random.weighted(&[2, 1, 1])]
+}
+
+/// The hosts of all servers, split in one of these ways that so many hosts can be split in.
+fn split(shapes: &[Shape], scenario: &Scenario, random: &mut Random) -> Fault {
+    let hosts = server_hosts(scenario);
+    let possible: Vec<Shape> = shapes.iter().copied().filter(|shape| shape.least_hosts() <= hosts.len()).collect();
+    let shape = if possible.is_empty() { Shape::Primaries } else { *random.pick(&possible) };
+    shape.split(&hosts, Mode::Silent, scenario, random)
+}
+
+/// Whole tenths of a percent, but never below the least.
+fn share((low, high): (Share, Share), random: &mut Random) -> Share {
+    let ppm = random.within(low.ppm().into(), high.ppm().into()) as u32;
+    Share::from_ppm((ppm / 1_000 * 1_000).max(low.ppm()))
+}
+
+/// A log-uniform span in whole tenths of a millisecond.
+pub(super) fn log_span((low, high): (Span, Span), random: &mut Random) -> Span {
+    const STEP: u64 = 100_000;
+    let low = low.as_ns().max(1);
+    let drawn = random.log_uniform(low, high.as_ns().max(low));
+    Span::from_ns((drawn / STEP * STEP).max(low))
+}
+
+/// Two different sites, three times in four both ways.
+fn mostly_both_ways(scenario: &Scenario, random: &mut Random) -> Route {
+    let both_ways = random.chance(3, 4);
+    wan(scenario, both_ways, random)
+}
+
+/// Two different sites; with only one, the hosts of the site against all others, which is nobody.
+fn wan(scenario: &Scenario, both_ways: bool, random: &mut Random) -> Route {
+    let mut sites: Vec<SiteId> = scenario.topology.site_ids().collect();
+    random.shuffle(&mut sites);
+    // A cut both ways reads the same from either end: keep the order of the file.
+    if both_ways && sites.len() > 1 && sites[0] > sites[1] {
+        sites.swap(0, 1);
+    }
+    let place = |index: usize| sites.get(index).map(|site| Place::Site(*site)).into_iter().collect();
+    Route { from: place(0), to: place(1), both_ways, ..Route::default() }
+}
+
+/// One server's host against the hosts of all other servers. Clients still reach it: that makes a zombie.
+fn isolation(scenario: &Scenario, aim: &Aim<'_>, random: &mut Random) -> Route {
+    let victim = aim.server(random);
+    let place = |host| Place::Host(HostSelector::Host(host));
+    Route {
+        from: vec![Place::Host(HostSelector::Of(victim))],
+        to: server_hosts(scenario).into_iter().map(place).collect(),
+        both_ways: true,
+        ..Route::default()
+    }
+}
+
+/// One server's host against that of another: no majority is lost, but they cannot talk.
+fn pair(scenario: &Scenario, aim: &Aim<'_>, random: &mut Random) -> Route {
+    let process = aim.server(random);
+    let victim = HostSelector::Of(process);
+    let own = victim.fixed(&scenario.deployment());
+    let mut peers = server_hosts(scenario);
+    peers.retain(|host| Some(*host) != own);
+    // A single server has no peer; then it is cut from nobody.
+    let peer = peers.get(random.below(peers.len().max(1) as u64) as usize).map(|host| HostSelector::Host(*host));
+    let peer = aim.other_than(process, random).map(HostSelector::Of).or(peer);
+    let (from, to) = (Place::Host(victim), Place::Host(peer.unwrap_or(victim)));
+    if random.chance(2, 3) { Route::between(from, to) } else { Route::one_way(from, to) }
+}
+
+/// A broker's host and those of all ZooKeeper servers, or of all controllers.
+fn to_ensemble(scenario: &Scenario, aim: &Aim<'_>, random: &mut Random) -> Route {
+    let broker = Place::Host(HostSelector::Of(aim.broker(random)));
+    let ensemble = scenario.ensemble().into_iter().map(|member| Place::Host(HostSelector::Host(member.host)));
+    some_ways(vec![broker], ensemble.collect(), random)
+}
+
+/// The hosts without servers, which is where clients run, and a broker's.
+fn to_clients(scenario: &Scenario, aim: &Aim<'_>, random: &mut Random) -> Route {
+    let broker = Place::Host(HostSelector::Of(aim.broker(random)));
+    let servers = server_hosts(scenario);
+    let clients = scenario.topology.host_ids().filter(|host| !servers.contains(host));
+    some_ways(clients.map(|host| Place::Host(HostSelector::Host(host))).collect(), vec![broker], random)
+}
+
+/// Both ways, or one of them.
+fn some_ways(from: Vec<Place>, to: Vec<Place>, random: &mut Random) -> Route {
+    let both_ways = random.chance(1, 2);
+    let (from, to) = if !both_ways && random.chance(1, 2) { (to, from) } else { (from, to) };
+    Route { from, to, both_ways, ..Route::default() }
+}
+
+/// The connections of a host reset up to eight times, evenly over the time given: all of them, or a broker's to those who keep
+/// the metadata.
+fn resets(scenario: &Scenario, aim: &Aim<'_>, (at, duration): (Span, Span), random: &mut Random) -> Vec<Planned> {
+    let route = if random.chance(1, 2) && scenario.cluster.has_kafka() {
+        Route { both_ways: true, ..to_ensemble(scenario, aim, random) }
+    } else {
+        isolation(scenario, aim, random)
+    };
+    let count = random.within(1, 8);
+    let every = Span::from_ms((duration / count).as_ms().max(1));
+    let last = scenario.phases.faults - MOMENT;
+    let reset = |number| Planned::new((at + every * number).min(last), MOMENT, Fault::ResetConnections(route.clone()));
+    (0..count).map(reset).collect()
+}

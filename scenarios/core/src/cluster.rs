@@ -1,0 +1,304 @@
+//! The cluster: ZooKeeper servers, or controllers in their place, and Kafka brokers with their settings, versions and defects.
+
+use faultline_types::defect::{Defect, Defects};
+use faultline_types::id::{BrokerId, HostId, Sid};
+use faultline_types::kafka::config::{BrokerConfig, ConsumerConfig, ProducerConfig};
+use faultline_types::kafka::inter_broker_protocol::ProtocolVersion;
+use faultline_types::kafka::kraft::config::QuorumConfig;
+use faultline_types::kafka::kraft::rules::KraftRelease;
+use faultline_types::kafka::release::KafkaRelease;
+use faultline_types::time::Span;
+use faultline_types::zk::config::ZooKeeperConfig;
+use faultline_types::zk::release::ZooKeeperRelease;
+use serde::{Deserialize, Serialize};
+
+use crate::node_options::Misplaced;
+
+/// The word for "all known defects repaired".
+pub const FIXED: &str = "fixed";
+
+/// Both systems.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Cluster {
+    /// The ensemble; without servers in KRaft mode.
+    pub zookeeper: ZooKeeper,
+    /// The brokers; none if the ensemble stands alone.
+    pub kafka: Kafka,
+}
+
+impl Cluster {
+    /// Returns the known differences between its releases and the models, a line each. The idealised version has none.
+    pub fn gaps(&self) -> Vec<String> {
+        self.gaps_for(false)
+    }
+
+    /// Like [`Cluster::gaps`], and with `has_groups` also the differences that only consumer groups meet.
+    pub fn gaps_for(&self, has_groups: bool) -> Vec<String> {
+        let (kafka, zookeeper) = (&self.kafka, &self.zookeeper);
+        let of_kafka: Option<Vec<&str>> = match &kafka.quorum {
+            Some(_) => (KraftRelease::parse(&kafka.version).ok())
+                .map(|it| it.gaps().chain(it.group_gaps().filter(|_| has_groups)).collect()),
+            None => kafka.release().map(|it| it.gaps().chain(it.group_gaps().filter(|_| has_groups)).collect()),
+        };
+        let of_kafka = of_kafka.filter(|_| self.has_kafka()).into_iter().flatten();
+        let of_zookeeper = zookeeper.release().into_iter().flat_map(ZooKeeperRelease::gaps);
+        let of_kafka = of_kafka.map(|gap| format!("Kafka {}: {gap}", kafka.version));
+        of_kafka.chain(of_zookeeper.map(|gap| format!("ZooKeeper {}: {gap}", zookeeper.version))).collect()
+    }
+
+    /// Whether there are brokers.
+    pub fn has_kafka(&self) -> bool {
+        !self.kafka.brokers.is_empty()
+    }
+}
+
+/// A ZooKeeper ensemble.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ZooKeeper {
+    /// The release, or [`FIXED`].
+    pub version: String,
+    /// Every defect that is on: the version's and those switched on besides.
+    pub defects: Defects,
+    /// The settings of every server.
+    pub config: ZooKeeperConfig,
+    /// The voting servers, by ascending sid.
+    pub servers: Vec<ZooKeeperServer>,
+}
+
+/// A ZooKeeper server.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ZooKeeperServer {
+    /// `myid`.
+    pub sid: Sid,
+    /// Where it runs.
+    pub host: HostId,
+    /// When its host begins to start it, since the beginning of the run.
+    pub start: Span,
+}
+
+/// The brokers of a Kafka cluster.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Kafka {
+    /// The release, or [`FIXED`].
+    pub version: String,
+    /// Every defect that is on: the version's and those switched on besides.
+    pub defects: Defects,
+    /// The brokers, by ascending id.
+    pub brokers: Vec<Broker>,
+    /// The controllers of KRaft mode; `None` in ZooKeeper mode.
+    #[serde(default)]
+    pub quorum: Option<Quorum>,
+}
+
+/// The controllers of a cluster in KRaft mode. One that has the id of a broker is that broker too (`process.roles=broker,controller`).
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Quorum {
+    /// Options that only KRaft mode has, each with the value of the nodes that read it. Where both kinds of node read an
+    /// option, this is the controllers' value.
+    pub config: QuorumConfig,
+    /// The same options as the brokers see them, if that differs.
+    #[serde(default)]
+    pub broker_config: Option<QuorumConfig>,
+    /// Options that the scenario file sets on nodes that do not read them.
+    #[serde(default)]
+    pub misplaced: Vec<Misplaced>,
+    /// The controllers, by ascending id.
+    pub controllers: Vec<Controller>,
+    /// Who of them votes at first, where voters can be added and removed (kraft.version 1); the others stand by. `None` if all vote, for
+    /// good (`controller.quorum.voters`).
+    #[serde(default)]
+    pub initial: Option<Vec<BrokerId>>,
+    /// Who of them is asked for the leader (`controller.quorum.bootstrap.servers`); `None` for all.
+    #[serde(default)]
+    pub bootstrap: Option<Vec<BrokerId>>,
+}
+
+/// A controller of KRaft mode.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Controller {
+    /// `node.id`.
+    pub id: BrokerId,
+    /// Where it runs.
+    pub host: HostId,
+}
+
+/// A broker.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Broker {
+    /// `broker.id`; the same as in `config`.
+    pub id: BrokerId,
+    /// Where it runs.
+    pub host: HostId,
+    /// `zookeeper.connect`: the servers that its client knows, in the order written.
+    pub zookeeper_connect: Vec<Sid>,
+    /// Its settings.
+    pub config: BrokerConfig,
+}
+
+impl Kafka {
+    /// The release; none if all known defects are repaired.
+    pub fn release(&self) -> Option<KafkaRelease> {
+        KafkaRelease::parse(&self.version).ok()
+    }
+
+    /// The release in KRaft mode; the newest one if all known defects are repaired.
+    pub fn kraft_release(&self) -> KraftRelease {
+        KraftRelease::parse(&self.version).unwrap_or_else(|_| KraftRelease::newest())
+    }
+
+    /// The known defects of its release.
+    pub fn known_defects(&self) -> Defects {
+        match &self.quorum {
+            Some(_) => KraftRelease::parse(&self.version).map_or(Defects::NONE, KraftRelease::defects),
+            None => self.release().map_or(Defects::NONE, KafkaRelease::defects),
+        }
+    }
+
+    /// A broker's options as they are without a line about them.
+    pub fn broker_defaults(&self) -> BrokerConfig {
+        match &self.quorum {
+            Some(_) => self.kraft_release().broker(),
+            None => self.release().map_or_else(BrokerConfig::default, KafkaRelease::broker),
+        }
+    }
+
+    /// Returns whether the release caps `min.insync.replicas` at the replication factor and holds the high watermark below
+    /// it, as Kafka does since 3.7. The idealised version follows 3.6 with ZooKeeper and the newest release with KRaft.
+    pub fn has_strict_min_isr(&self) -> bool {
+        match &self.quorum {
+            Some(_) => self.kraft_release().rules().guards_high_watermark,
+            None => self.release().is_some_and(KafkaRelease::has_strict_min_isr),
+        }
+    }
+
+    /// Returns the number of in-sync replicas that `acks=all` needs on a topic with this many replicas. If brokers differ, it
+    /// is the smallest.
+    pub fn min_isr(&self, replication_factor: u32) -> u32 {
+        let configured = self.brokers.iter().map(|broker| broker.config.min_insync_replicas).min().unwrap_or(1);
+        if self.has_strict_min_isr() { configured.min(replication_factor) } else { configured }
+    }
+
+    /// Returns the `min.insync.replicas` that makes every `acks=all` write to a topic with this many replicas fail, if a
+    /// broker has one.
+    pub fn unreachable_min_isr(&self, replication_factor: u32) -> Option<u32> {
+        let largest = self.brokers.iter().map(|broker| broker.config.min_insync_replicas).max()?;
+        (largest > replication_factor && !self.has_strict_min_isr()).then_some(largest)
+    }
+
+    /// Returns whether a replica outside the ISR can be elected. KRaft ignores the option before 3.9.
+    pub fn allows_unclean_election(&self) -> bool {
+        let is_supported = self.quorum.is_none() || self.kraft_release().rules().unclean_elections;
+        is_supported && self.brokers.iter().any(|broker| broker.config.unclean_leader_election_enable)
+    }
+
+    /// The same of a producer, whose release is that of the brokers.
+    pub fn producer_defaults(&self) -> ProducerConfig {
+        match &self.quorum {
+            Some(_) => self.kraft_release().producer(),
+            None => self.release().map_or_else(ProducerConfig::default, KafkaRelease::producer),
+        }
+    }
+
+    /// The same of a consumer.
+    pub fn consumer_defaults(&self) -> ConsumerConfig {
+        match &self.quorum {
+            Some(_) => self.kraft_release().consumer(),
+            None => self.release().map_or_else(ConsumerConfig::default, KafkaRelease::consumer),
+        }
+    }
+
+    /// Switches every defect off, and the protocol among brokers back to the default: old ones bring defects along.
+    pub fn repair(&mut self) {
+        (self.version, self.defects) = (FIXED.to_owned(), Defects::NONE);
+        for broker in &mut self.brokers {
+            broker.config.inter_broker_protocol_version = None;
+        }
+    }
+
+    /// Switches one defect off; what it implied stays. A broker whose protocol has the defect as a part speaks the oldest one
+    /// that has not, and keeps what else was a part of its own.
+    pub fn repair_one(&mut self, defect: Defect) {
+        self.defects = self.defects.without(defect);
+        let Some(repaired) = ProtocolVersion::oldest_without(defect) else { return };
+        let mut others = Defects::NONE;
+        for broker in &mut self.brokers {
+            let (protocol, defects) = broker.config.rules(self.defects);
+            if protocol < repaired {
+                others = others.union(defects.without(defect));
+                broker.config.inter_broker_protocol_version = Some(repaired);
+            }
+        }
+        self.defects = self.defects.union(others);
+        if self.release().is_some_and(|release| release.protocol() < repaired) {
+            // That release cannot speak it.
+            FIXED.clone_into(&mut self.version);
+        }
+    }
+}
+
+impl ZooKeeper {
+    /// That of a cluster without any.
+    pub fn none() -> Self {
+        let config = ZooKeeperConfig::default();
+        Self { version: FIXED.to_owned(), defects: Defects::NONE, config, servers: Vec::new() }
+    }
+
+    /// The release; none if all known defects are repaired.
+    pub fn release(&self) -> Option<ZooKeeperRelease> {
+        ZooKeeperRelease::parse(&self.version).ok()
+    }
+
+    /// A server's options as they are without a line about them.
+    pub fn server_defaults(&self) -> ZooKeeperConfig {
+        self.release().map_or_else(ZooKeeperConfig::default, ZooKeeperRelease::server)
+    }
+
+    /// Switches every defect off.
+    pub fn repair(&mut self) {
+        (self.version, self.defects) = (FIXED.to_owned(), Defects::NONE);
+    }
+
+    /// Switches one defect off; what it implied stays.
+    pub fn repair_one(&mut self, defect: Defect) {
+        self.defects = self.defects.without(defect);
+    }
+
+    /// Servers that make a majority.
+    pub fn quorum(&self) -> usize {
+        self.servers.len() / 2 + 1
+    }
+}
+
+#[test]
+fn one_defect_is_repaired_and_no_other() {
+    use faultline_types::options::OptionValue;
+
+    let kafka = |defects: &[Defect], protocol| Kafka {
+        version: FIXED.to_owned(),
+        defects: defects.iter().copied().collect(),
+        brokers: vec![Broker {
+            id: BrokerId(1),
+            host: HostId(0),
+            zookeeper_connect: Vec::new(),
+            config: BrokerConfig { inter_broker_protocol_version: protocol, ..BrokerConfig::default() },
+        }],
+        quorum: None,
+    };
+    let on = |kafka: &Kafka| kafka.brokers[0].config.rules(kafka.defects).1;
+    // What was part of the protocol takes a newer one, which leaves the other parts out: they are switched on instead.
+    for protocol in [None, ProtocolVersion::parse("1.0").ok()] {
+        let mut kafka = kafka(&[Defect::EpochQueryTooCoarse, Defect::NoMinIsr], protocol);
+        let before = on(&kafka);
+        assert_eq!(before.has(Defect::FetchWithoutEpoch), protocol.is_some());
+        kafka.repair_one(Defect::EpochQueryTooCoarse);
+        assert_eq!(on(&kafka), before.without(Defect::EpochQueryTooCoarse));
+    }
+    let mut implied = kafka(&[Defect::SoftFailureLateIsrWrite], None);
+    let before = on(&implied);
+    implied.repair_one(Defect::SoftFailureLateIsrWrite);
+    assert_eq!(on(&implied), before.without(Defect::SoftFailureLateIsrWrite));
+    let mut old = Kafka { version: "2.0.1".to_owned(), ..kafka(&[Defect::FetchWithoutEpoch], None) };
+    old.brokers[0].config = old.broker_defaults();
+    old.repair_one(Defect::FetchWithoutEpoch);
+    assert_eq!((old.version.as_str(), on(&old)), (FIXED, Defects::NONE));
+}

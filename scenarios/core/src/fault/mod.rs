@@ -1,0 +1,255 @@
+//! Faults and the words that say whom they hit. [`table`] has a row for each fault: begin there.
+
+mod kind;
+pub mod scope;
+pub mod table;
+mod text;
+mod words;
+
+use faultline_types::id::{BrokerId, HostId, Port, ProcessId, Sid, TopicPartition};
+use faultline_types::time::Span;
+use serde::{Deserialize, Serialize};
+
+use crate::deployment::Deployment;
+use crate::netem::{Loss, Netem};
+use crate::scenario::Scenario;
+use crate::topology::SiteId;
+use crate::units::Share;
+
+pub use kind::{Hits, Kind, Length, Param, Value, Victim};
+pub(crate) use kind::{Measure, Named, named};
+pub use table::Fault;
+pub(crate) use text::Names;
+pub use words::{DiskOps, DnsAnswer, Errno, LostRoute, Mode, Unsynced};
+
+/// Packets from some places to some others.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Route {
+    /// Senders.
+    pub from: Vec<Place>,
+    /// Receivers; none named means every host that is not among the senders.
+    pub to: Vec<Place>,
+    /// Whether packets the other way are meant too.
+    pub both_ways: bool,
+    /// Packets of which connections are meant.
+    pub ports: Ports,
+}
+
+/// Packets by the port that the accepting end of their connection listens on. A packet is meant if either list has its port;
+/// with both empty, every packet is.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Ports {
+    /// Packets from the end that listens there.
+    pub src: Vec<Port>,
+    /// Packets to the end that listens there.
+    pub dst: Vec<Port>,
+}
+
+/// A set of hosts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Place {
+    /// All hosts of a site.
+    Site(SiteId),
+    /// One host.
+    Host(HostSelector),
+}
+
+/// A host, by itself or by what runs on it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum HostSelector {
+    /// This host.
+    Host(HostId),
+    /// The host of a process, resolved when the fault begins.
+    Of(ProcessSelector),
+}
+
+/// A process, by id or by the role that it has when the fault begins. A role that nobody has then hits nobody; the run
+/// reports it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ProcessSelector {
+    /// This process.
+    Process(ProcessId),
+    /// The broker of that id.
+    Broker(BrokerId),
+    /// The ZooKeeper server of that sid.
+    ZooKeeper(Sid),
+    /// The broker with the newest claim to be the active controller.
+    Controller,
+    /// The ZooKeeper server that leads in the highest epoch.
+    ZooKeeperLeader,
+    /// The broker that leads a partition in its highest leader epoch.
+    LeaderOf(TopicPartition),
+}
+
+impl Route {
+    /// Both directions between two places.
+    pub fn between(a: Place, b: Place) -> Self {
+        Self { from: vec![a], to: vec![b], both_ways: true, ports: Ports::default() }
+    }
+
+    /// Both directions between some places and some others; no others named means all.
+    pub fn mutual(from: Vec<Place>, to: Vec<Place>) -> Self {
+        Self { from, to, both_ways: true, ports: Ports::default() }
+    }
+
+    /// One direction between two places.
+    pub fn one_way(from: Place, to: Place) -> Self {
+        Self { from: vec![from], to: vec![to], both_ways: false, ports: Ports::default() }
+    }
+
+    /// Whether it is known before a run that both ends are one host.
+    pub fn joins_nobody(&self, scenario: &Scenario, deployment: &Deployment) -> bool {
+        let by_role = |place: &Place| matches!(place, Place::Host(host) if host.fixed(deployment).is_none());
+        let fixed = !self.from.iter().chain(&self.to).any(by_role);
+        fixed && self.pairs(scenario, |host| host.fixed(deployment)).is_empty()
+    }
+
+    /// The directed pairs of hosts that the route stands for, in ascending order, without pairs of a host with itself.
+    /// `resolve` answers for selectors by role.
+    pub fn pairs(
+        &self,
+        scenario: &Scenario,
+        mut resolve: impl FnMut(HostSelector) -> Option<HostId>,
+    ) -> Vec<(HostId, HostId)> {
+        let mut hosts = |places: &[Place]| -> Vec<HostId> {
+            let mut hosts = Vec::new();
+            for place in places {
+                match *place {
+                    Place::Site(site) => hosts.extend(scenario.topology.hosts_of(site)),
+                    Place::Host(selector) => hosts.extend(resolve(selector)),
+                }
+            }
+            hosts
+        };
+        let from = hosts(&self.from);
+        let to = if self.to.is_empty() {
+            scenario.topology.host_ids().filter(|host| !from.contains(host)).collect()
+        } else {
+            hosts(&self.to)
+        };
+        let mut pairs = Vec::new();
+        for (&a, &b) in from.iter().flat_map(|a| to.iter().map(move |b| (a, b))) {
+            if a != b {
+                pairs.push((a, b));
+                if self.both_ways {
+                    pairs.push((b, a));
+                }
+            }
+        }
+        pairs.sort_unstable();
+        pairs.dedup();
+        pairs
+    }
+}
+
+impl Place {
+    /// The process by which it is named, if it is.
+    pub fn process(self) -> Option<ProcessSelector> {
+        if let Self::Host(host) = self { host.process() } else { None }
+    }
+}
+
+impl HostSelector {
+    /// The process by which it is named, if it is.
+    pub fn process(self) -> Option<ProcessSelector> {
+        if let Self::Of(process) = self { Some(process) } else { None }
+    }
+
+    /// The host, where no role has to be looked up.
+    pub fn fixed(self, deployment: &Deployment) -> Option<HostId> {
+        match self {
+            Self::Host(host) => Some(host),
+            Self::Of(process) => {
+                process.fixed(deployment).and_then(|id| deployment.process(id)).map(|process| process.host)
+            }
+        }
+    }
+}
+
+impl ProcessSelector {
+    /// The process, where no role has to be looked up.
+    pub fn fixed(self, deployment: &Deployment) -> Option<ProcessId> {
+        match self {
+            Self::Process(process) => Some(process),
+            Self::Broker(broker) => deployment.broker(broker),
+            Self::ZooKeeper(sid) => deployment.zookeeper(sid),
+            Self::Controller | Self::ZooKeeperLeader | Self::LeaderOf(_) => None,
+        }
+    }
+}
+
+impl Fault {
+    /// A silent cut.
+    pub fn cut(route: Route) -> Self {
+        Self::Cut { route, mode: Mode::Silent }
+    }
+
+    /// The same fault of another process; without change if it hits none.
+    #[must_use]
+    pub fn with_process(&self, to: ProcessSelector) -> Self {
+        let mut fault = self.clone();
+        if let Some(Named::Process(process)) = fault.named_mut().into_iter().next() {
+            *process = to;
+        }
+        fault
+    }
+
+    /// The same fault of another host; without change if it hits none.
+    #[must_use]
+    pub fn with_host(&self, to: HostSelector) -> Self {
+        let mut fault = self.clone();
+        if let Some(Named::Host(host)) = fault.named_mut().into_iter().next() {
+            *host = to;
+        }
+        fault
+    }
+
+    /// The same fault on a route that `change` has changed; without change if it has none.
+    #[must_use]
+    pub fn with_route(&self, change: impl FnOnce(&mut Route)) -> Self {
+        let mut fault = self.clone();
+        if let Some(Named::Route(route)) = fault.named_mut().into_iter().next() {
+            change(route);
+        }
+        fault
+    }
+
+    /// The route, if it has one.
+    pub fn route(&self) -> Option<&Route> {
+        if let Victim::Route(route) = self.victim() { Some(route) } else { None }
+    }
+
+    /// The process that it hits, if it hits one.
+    pub fn process(&self) -> Option<ProcessSelector> {
+        if let Victim::Process(process) = self.victim() { Some(*process) } else { None }
+    }
+
+    /// The host that it hits, if it hits one.
+    pub fn host(&self) -> Option<HostSelector> {
+        if let Victim::Host(host) = self.victim() { Some(*host) } else { None }
+    }
+
+    /// The kind, for grouping: `cut`, `loss`, `kill` ...
+    pub fn kind(&self) -> &'static str {
+        match self {
+            Self::Cut { mode: Mode::Refuse, .. } => "refuse",
+            Self::Cut { route, .. } if route.both_ways => "cut",
+            Self::Cut { .. } => "one-way-cut",
+            Self::Partition { .. } => "partition",
+            Self::Impair { netem, .. } => match netem {
+                Netem { loss, .. } if *loss != Loss::default() => "loss",
+                Netem { delay, jitter, .. } if (*delay, *jitter) != (Span::ZERO, Span::ZERO) => "delay",
+                Netem { rate: Some(_), .. } => "rate",
+                Netem { duplicate, .. } if duplicate.share != Share::NONE => "duplicate",
+                Netem { corrupt, .. } if corrupt.share != Share::NONE => "corrupt",
+                Netem { slot: Some(_), .. } => "slot",
+                _ => "impair",
+            },
+            Self::DiskRate { .. } => "disk-rate",
+            other => other.word(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

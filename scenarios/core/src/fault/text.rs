@@ -1,0 +1,203 @@
+//! Faults in words, for people.
+
+use faultline_types::id::{HostId, Sid};
+use faultline_types::time::Span;
+
+use super::{DiskOps, DnsAnswer, Errno, Fault, HostSelector, Mode, Place, Ports, ProcessSelector, Route, Unsynced};
+use crate::deployment::Deployment;
+use crate::scenario::Scenario;
+use crate::units::{Share, say_signed_span, say_span, show_rate_of_bytes};
+
+impl Route {
+    pub(super) fn text(&self, names: &Names<'_>) -> String {
+        let from = names.places_text(&self.from);
+        let to = if self.to.is_empty() { "all others".to_owned() } else { names.places_text(&self.to) };
+        format!("{from} {} {to}{}", if self.both_ways { "<->" } else { "->" }, self.ports.text())
+    }
+}
+
+impl Ports {
+    /// `, port 9092`; nothing if all are meant.
+    fn text(&self) -> String {
+        let list = |ports: &[faultline_types::id::Port]| {
+            ports.iter().map(|port| port.0.to_string()).collect::<Vec<_>>().join("+")
+        };
+        match (self.src.is_empty(), self.dst.is_empty()) {
+            (true, true) => String::new(),
+            (false, false) if self.src == self.dst => format!(", port {}", list(&self.src)),
+            (false, false) => format!(", from port {} and to port {}", list(&self.src), list(&self.dst)),
+            (false, true) => format!(", from port {}", list(&self.src)),
+            (true, false) => format!(", to port {}", list(&self.dst)),
+        }
+    }
+}
+
+impl Mode {
+    /// ` (new connections refused)`; nothing for silence.
+    pub(super) fn text(self) -> &'static str {
+        match self {
+            Self::Silent => "",
+            Self::Reset => " (answered by RST)",
+            Self::Refuse => " (new connections refused)",
+            Self::NewOnly => " (new connections only)",
+        }
+    }
+}
+
+impl Unsynced {
+    pub(super) fn text(self) -> &'static str {
+        match self {
+            Self::Torn => "",
+            Self::Lose => ", nothing unsynced is left",
+            Self::Keep => ", all unsynced is left",
+        }
+    }
+}
+
+impl Fault {
+    /// The whole of it in one line, such as `cut london <-> frankfurt`.
+    pub fn text(&self, scenario: &Scenario) -> String {
+        let deployment = scenario.deployment();
+        self.said(&Names { scenario, deployment: &deployment })
+    }
+}
+
+pub(super) fn groups(groups: &[Vec<Place>], names: &Names<'_>) -> String {
+    groups.iter().map(|group| names.places_text(group)).collect::<Vec<_>>().join(" | ")
+}
+
+pub(super) fn answer(answer: DnsAnswer, names: &Names<'_>) -> String {
+    match answer {
+        DnsAnswer::Host(other) => format!("the address of {}", names.of_host(other)),
+        DnsAnswer::Error => "an error".to_owned(),
+        DnsAnswer::Timeout => "no answer".to_owned(),
+        DnsAnswer::Stale => "an address of old".to_owned(),
+    }
+}
+
+pub(super) fn restart(process: &str, grace: Span, delay: Span) -> String {
+    format!("restart {process} (SIGTERM, SIGKILL after {}; down for {})", say_span(grace), say_span(delay))
+}
+
+pub(super) fn fail_over(first: Span, last: Span, names: &Names<'_>) -> String {
+    let (first, last) = (say_span(first), say_span(last));
+    format!("an operator fails over{}; clients begin within {first}..{last}", names.to_cluster())
+}
+
+pub(super) fn redirect(first: Span, last: Span, names: &Names<'_>) -> String {
+    let (first, last) = (say_span(first), say_span(last));
+    format!("the clients' name leads{}; caches know it within {first}..{last}", names.to_cluster())
+}
+
+pub(super) fn fail_back(first: Span, last: Span, names: &Names<'_>) -> String {
+    let (first, last) = (say_span(first), say_span(last));
+    format!(
+        "an operator moves the clients back{}; they begin within {first}..{last} when all is copied",
+        names.to_cluster()
+    )
+}
+
+pub(super) fn slow_disk(host: &str, read: Span, sync: Span) -> String {
+    if read == sync {
+        return format!("slow disk of {host}: +{}", say_span(read));
+    }
+    format!("slow disk of {host}: read +{}, sync +{}", say_span(read), say_span(sync))
+}
+
+pub(super) fn disk_rate(host: &str, read: Option<u64>, write: Option<u64>, iops: Option<u32>) -> String {
+    let rate = |name: &str, rate: Option<u64>| rate.map(|rate| format!("{name} {}", show_rate_of_bytes(rate)));
+    let parts = [rate("read", read), rate("write", write), iops.map(|iops| format!("{iops} iops"))];
+    format!("disk of {host} limited: {}", parts.into_iter().flatten().collect::<Vec<_>>().join(", "))
+}
+
+pub(super) fn fail_disk(host: &str, dir: Option<&str>, errno: Errno, ops: DiskOps, share: Share) -> String {
+    if let Some(dir) = dir {
+        return format!("failing {dir} of {host}");
+    }
+    if (errno, ops, share) == (Errno::Io, DiskOps::ALL, Share::ALL) {
+        return format!("failing disk of {host}");
+    }
+    let share = if share == Share::ALL { String::new() } else { format!("{share} of ") };
+    format!("failing disk of {host}: {} on {share}{}", errno.word(), ops.words().join("+"))
+}
+
+pub(super) fn clock_strobe(host: &str, by_ns: i64, period: Span) -> String {
+    format!("clock of {host} jumps by {} and back every {}", say_signed_span(by_ns), say_span(period))
+}
+
+pub(super) fn reconfigure(servers: &[Sid], names: &Names<'_>) -> String {
+    let servers: Vec<String> = servers.iter().map(|sid| names.in_cluster(format!("zk{sid}"))).collect();
+    format!("reconfigure {} as an ensemble of their own", servers.join("+"))
+}
+
+/// Names of what selectors select, in the words of scenario files.
+pub(crate) struct Names<'a> {
+    pub(crate) scenario: &'a Scenario,
+    pub(crate) deployment: &'a Deployment,
+}
+
+impl Names<'_> {
+    pub(crate) fn process(&self, selector: ProcessSelector) -> String {
+        let own = match selector {
+            ProcessSelector::Process(process) => return self.deployment.name(process).to_owned(),
+            ProcessSelector::Broker(broker) => format!("broker{broker}"),
+            ProcessSelector::ZooKeeper(sid) => format!("zk{sid}"),
+            ProcessSelector::Controller => "controller".to_owned(),
+            ProcessSelector::ZooKeeperLeader => "zk-leader".to_owned(),
+            ProcessSelector::LeaderOf(partition) => format!("leader-of {partition}"),
+        };
+        self.in_cluster(own)
+    }
+
+    /// ` of east`; nothing where there is one cluster only.
+    pub(super) fn of_cluster(&self) -> String {
+        let cluster = &self.scenario.cluster_name;
+        if cluster.is_empty() { String::new() } else { format!(" of {cluster}") }
+    }
+
+    /// ` to east`; nothing where there is one cluster only.
+    fn to_cluster(&self) -> String {
+        let cluster = &self.scenario.cluster_name;
+        if cluster.is_empty() { String::new() } else { format!(" to {cluster}") }
+    }
+
+    /// A name of the cluster, in full.
+    pub(crate) fn in_cluster(&self, name: String) -> String {
+        let cluster = &self.scenario.cluster_name;
+        if cluster.is_empty() { name } else { format!("{cluster}.{name}") }
+    }
+
+    pub(crate) fn of_host(&self, host: HostId) -> &str {
+        self.scenario.topology.host_name(host)
+    }
+
+    pub(crate) fn host(&self, selector: HostSelector) -> String {
+        match selector {
+            HostSelector::Host(host) => self.scenario.topology.host_name(host).to_owned(),
+            HostSelector::Of(process) => format!("host-of {}", self.process(process)),
+        }
+    }
+
+    pub(crate) fn place(&self, place: Place) -> String {
+        match place {
+            Place::Site(site) => self.scenario.topology.site_name(site).to_owned(),
+            Place::Host(host) => self.host(host),
+        }
+    }
+
+    /// A host for people: `controller's host`.
+    pub(super) fn host_text(&self, selector: HostSelector) -> String {
+        match selector {
+            HostSelector::Host(_) => self.host(selector),
+            HostSelector::Of(process) => format!("{}'s host", self.process(process)),
+        }
+    }
+
+    fn places_text(&self, places: &[Place]) -> String {
+        let text = |place: &Place| match *place {
+            Place::Site(site) => self.scenario.topology.site_name(site).to_owned(),
+            Place::Host(host) => self.host_text(host),
+        };
+        places.iter().map(text).collect::<Vec<_>>().join("+")
+    }
+}

@@ -1,0 +1,169 @@
+//! What happens when: the faults of a scenario and those that a seed draws, as one list.
+
+use faultline_types::id::{ClusterId, FaultId};
+use faultline_types::time::Span;
+use serde::{Deserialize, Serialize};
+
+use crate::choice::Choice;
+use crate::fault::{Fault, ProcessSelector, Victim};
+use crate::scenario::Scenario;
+
+/// Duration of a permanent fault (`for: forever`), which is never undone.
+pub const FOREVER: Span = Span::MAX;
+
+/// Faults by ascending beginning. A replay file holds this, never the profile that it was drawn from.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Schedule {
+    /// The faults. Their ids stay when one is removed.
+    pub faults: Vec<Timed>,
+}
+
+/// A fault and its time.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Timed {
+    /// Its id within the run.
+    pub id: FaultId,
+    /// What the scenario calls it.
+    pub name: Option<String>,
+    /// Beginning, since the end of the warm-up.
+    pub at: Span,
+    /// Duration; [`FOREVER`] for a permanent fault.
+    pub duration: Span,
+    /// What.
+    pub fault: Fault,
+    /// The cluster whose brokers, ZooKeeper servers and roles it names.
+    #[serde(default)]
+    pub cluster: ClusterId,
+}
+
+/// A fault as a scenario writes it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Planned {
+    /// What the scenario calls it.
+    pub name: Option<String>,
+    /// Beginning, since the end of the warm-up.
+    pub at: Span,
+    /// Duration; [`FOREVER`] for a permanent fault.
+    pub duration: Span,
+    /// What. Where the seed has a choice, one of the possibilities.
+    pub fault: Fault,
+    /// What the seed decides.
+    pub choice: Option<Choice>,
+    /// The cluster whose brokers, ZooKeeper servers and roles it names.
+    #[serde(default)]
+    pub cluster: ClusterId,
+}
+
+impl Planned {
+    /// A fault without a name, in which nothing is left to the seed.
+    pub fn new(at: Span, duration: Span, fault: Fault) -> Self {
+        Self { name: None, at, duration, fault, choice: None, cluster: ClusterId::default() }
+    }
+
+    /// Creates a fault that begins `at` after the warm-up and is never undone.
+    pub fn permanent(at: Span, fault: Fault) -> Self {
+        Self::new(at, FOREVER, fault)
+    }
+
+    /// Returns whether the fault is never undone.
+    pub fn is_permanent(&self) -> bool {
+        self.duration == FOREVER
+    }
+
+    /// Returns the time at which the fault ends, since the end of the warm-up; [`FOREVER`] if it is permanent.
+    pub fn end(&self) -> Span {
+        self.at + self.duration
+    }
+
+    /// Returns the time of the fault's last event: its end, or its beginning if it is permanent.
+    pub fn last_event(&self) -> Span {
+        if self.is_permanent() { self.at } else { self.end() }
+    }
+
+    /// Whether it names somebody by what only a cluster knows: `broker.id`, `myid` or a role.
+    pub fn names_by_cluster(&self) -> bool {
+        let is_own = |process: &ProcessSelector| !matches!(process, ProcessSelector::Process(_));
+        let chosen = match &self.choice {
+            Some(Choice::Processes { any, .. }) => any.of.iter().any(is_own),
+            Some(Choice::Hosts { any, .. }) => any.of.iter().filter_map(|host| host.process()).any(|p| is_own(&p)),
+            Some(Choice::From(any) | Choice::To(any)) => {
+                any.of.iter().filter_map(|place| place.process()).any(|process| is_own(&process))
+            }
+            Some(Choice::Split { hosts, .. }) => hosts.is_empty(),
+            None => false,
+        };
+        let is_of_all = matches!(self.fault.victim(), Victim::Cluster | Victim::Servers(_));
+        chosen || is_of_all || self.fault.clone().processes_mut().into_iter().any(|process| is_own(process))
+    }
+}
+
+impl Timed {
+    /// Returns whether the fault is never undone.
+    pub fn is_permanent(&self) -> bool {
+        self.duration == FOREVER
+    }
+
+    /// Returns the time at which the fault ends, since the end of the warm-up; [`FOREVER`] if it is permanent.
+    pub fn end(&self) -> Span {
+        self.at + self.duration
+    }
+
+    /// Returns the time of the fault's last event: its end, or its beginning if it is permanent.
+    pub fn last_event(&self) -> Span {
+        if self.is_permanent() { self.at } else { self.end() }
+    }
+
+    /// The same as an entry of a scenario, without its name.
+    pub fn planned(&self) -> Planned {
+        Planned { cluster: self.cluster, ..Planned::new(self.at, self.duration, self.fault.clone()) }
+    }
+
+    /// What it does, after the name that the scenario gives it: `wan: cut london <-> frankfurt`.
+    pub fn text(&self, scenario: &Scenario) -> String {
+        let text = match scenario.cluster_id == self.cluster {
+            true => self.fault.text(scenario),
+            false => self.fault.text(&scenario.seen_from(self.cluster)),
+        };
+        self.name.as_ref().map_or(text.clone(), |name| format!("{name}: {text}"))
+    }
+}
+
+impl Schedule {
+    /// The scenario's own faults and those that its chaos profile draws from `seed`.
+    pub fn draw(scenario: &Scenario, seed: u64) -> Self {
+        let own = (0..).zip(&scenario.faults);
+        let mut planned: Vec<Planned> =
+            own.flat_map(|(number, planned)| planned.draw(scenario, seed, number)).collect();
+        if let Some(profile) = &scenario.chaos {
+            planned.extend(profile.draw(scenario, seed));
+        }
+        Self::new(planned)
+    }
+
+    /// Numbers the faults in the order of their beginnings; those that begin together stay in the order given. Nothing is
+    /// left to a seed any more.
+    pub fn new(mut planned: Vec<Planned>) -> Self {
+        planned.sort_by_key(|fault| fault.at);
+        let number = |(index, Planned { name, at, duration, fault, cluster, .. })| Timed {
+            id: FaultId(index as u32),
+            name,
+            at,
+            duration,
+            fault,
+            cluster,
+        };
+        Self { faults: planned.into_iter().enumerate().map(number).collect() }
+    }
+
+    /// The scenario with exactly these faults and nothing left to draw: as a file it says what happens.
+    #[must_use]
+    pub fn written_into(&self, scenario: &Scenario) -> Scenario {
+        let planned = |timed: &Timed| Planned { name: timed.name.clone(), ..timed.planned() };
+        Scenario { faults: self.faults.iter().map(planned).collect(), chaos: None, ..scenario.clone() }
+    }
+
+    /// Returns the time of the last fault event, since the end of the warm-up. Only permanent faults are active after it.
+    pub fn end(&self) -> Span {
+        self.faults.iter().map(Timed::last_event).max().unwrap_or(Span::ZERO)
+    }
+}

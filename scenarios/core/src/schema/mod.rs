@@ -1,0 +1,256 @@
+//! The JSON Schema of scenario files: editors complete words with it and underline what is wrong.
+//!
+//! Faults come from [`Kind::ALL`], options, laws, defects and expectations from the tables that the reader uses; only how the other sections
+//! are built is said here. A schema knows the form of a value, not the scenario: that a host is there, or a phase long enough,
+//! `sim scenarios check` says.
+
+mod faults;
+mod values;
+
+use faultline_types::defect::{Defect, System};
+use faultline_types::kafka::config::{BrokerConfig, ConsumerConfig, ProducerConfig};
+use faultline_types::kafka::connect::MirrorConfig;
+use faultline_types::kafka::kraft::config::QuorumConfig;
+use faultline_types::kafka::metrics::Metric;
+use faultline_types::options::OptionInfo;
+use faultline_types::zk::config::ZooKeeperConfig;
+use serde_json::{Map, Value as Json, json};
+
+use crate::chaos::ChaosKind;
+use crate::expect::{Gauge, Level, Severity, Total};
+use crate::fault::{Kind, Value};
+use crate::library;
+use values::{bound, choice, each, list, object, range, span, text, whole, yes_or_no};
+
+/// The schema, of draft 2020-12.
+pub fn schema() -> Json {
+    let mut schema = object([
+        ("name", text("One word of lower-case letters, digits and `-`")),
+        ("description", text("Text for people")),
+        ("base", base()),
+        ("topology", topology()),
+        ("cluster", object([("zookeeper", definition("zookeeper")), ("kafka", definition("kafka"))])),
+        ("clusters", each(one_of_several())),
+        ("workload", definition("workload")),
+        ("expect", definition("expect")),
+        ("mirrors", list(mirror())),
+        ("monitoring", object([("interval", span()), ("timeout", span()), ("hosts", list(text("A host")))])),
+        (
+            "supervisor",
+            object([
+                ("restart", text("`never`, or how long after its end a process starts again")),
+                ("start_up", range(Value::Span)),
+                ("broker_start_up", range(Value::Span)),
+            ]),
+        ),
+        ("tcp", definition("tcp")),
+        (
+            "phases",
+            object([
+                ("warm_up", span()),
+                ("faults", span()),
+                ("quiet_hold", span()),
+                ("quiet_limit", span()),
+                ("random_timers", yes_or_no()),
+            ]),
+        ),
+        ("schedule", object([("faults", list(definition("fault"))), ("chaos", chaos())])),
+        ("rollback", object([("restart", list(text("A process")))])),
+        ("not_simulated", each(text("The feature that this setting switches on in the real system"))),
+        ("demonstrates", object([("law", choice(laws())), ("within", whole())])),
+    ]);
+    schema["$schema"] = json!("https://json-schema.org/draft/2020-12/schema");
+    schema["title"] = json!("A scenario of Faultline");
+    schema["type"] = json!("object");
+    schema["anyOf"] = json!([{"required": ["topology"]}, {"required": ["base"]}]);
+    schema["$defs"] = json!({
+        "fault": faults::entry(),
+        "zookeeper": zookeeper(),
+        "kafka": kafka(),
+        "workload": workload(),
+        "expect": expect(),
+        "metrics": object(Metric::WORDS.iter().map(|(word, metric)| (*word, bound(Gauge::Metric(*metric).unit())))),
+        "netem": object(netem()),
+        "tcp": object([
+            ("rto_min", span()), ("rto_max", span()), ("rto_initial", span()),
+            ("retries2", whole()), ("syn_retries", whole()), ("syn_linear_timeouts", whole()),
+        ]),
+    });
+    schema
+}
+
+fn definition(name: &str) -> Json {
+    json!({"$ref": format!("#/$defs/{name}")})
+}
+
+fn base() -> Json {
+    let names: Vec<&str> = library::list().iter().chain(library::defects()).map(|entry| entry.name).collect();
+    json!({"description": "A built-in scenario or a file; this one says only what differs", "anyOf": [{"enum": names}, {"type": "string"}]})
+}
+
+/// What a link does to packets: the fields of `impair`, but for what only a fault can be.
+fn netem() -> Vec<(&'static str, Json)> {
+    let params = Kind::named("impair").map_or(&[][..], |kind| kind.params);
+    params.iter().filter(|param| param.name != "shared").map(|param| (param.name, param.value.schema())).collect()
+}
+
+fn topology() -> Json {
+    let disk = object([
+        ("capacity", Value::Size.schema()),
+        ("bandwidth", Value::Size.schema()),
+        ("fsync", span()),
+        ("fsync_jitter", span()),
+        ("read", span()),
+        ("block", Value::Size.schema()),
+    ]);
+    let host = object([
+        ("site", text("One of `sites`")),
+        ("disk", json!({"anyOf": [Value::Size.schema(), disk]})),
+        (
+            "clock",
+            object([("offset", Value::SignedSpan.schema()), ("drift", Value::Drift.schema()), ("uptime", span())]),
+        ),
+        ("thread_delay", span()),
+        ("tcp", definition("tcp")),
+    ]);
+    let ends = [("between", list(text("Two sites"))), ("from", text("A site")), ("to", text("A site"))];
+    object([
+        ("sites", list(text("A name"))),
+        ("hosts", each(host)),
+        ("links", list(object(ends.into_iter().chain(netem())))),
+        ("lan", definition("netem")),
+        ("loopback", definition("netem")),
+    ])
+}
+
+fn one_of_several() -> Json {
+    object(["zookeeper", "kafka", "workload", "expect"].map(|name| (name, definition(name))))
+}
+
+/// `host: NAME` among other fields, or the name alone.
+fn on_host<const N: usize>(more: [(&'static str, Json); N]) -> Json {
+    let fields = [("host", text("A host"))].into_iter().chain(more);
+    json!({"anyOf": [text("A host"), object(fields)]})
+}
+
+fn zookeeper() -> Json {
+    object([
+        ("version", text("`fixed`, or a release from 3.4 to 3.9")),
+        ("defects", defects(System::ZooKeeper)),
+        ("options", options(ZooKeeperConfig::table())),
+        ("servers", each(on_host([("start", span())]))),
+    ])
+}
+
+fn kafka() -> Json {
+    let broker = || options(BrokerConfig::table().into_iter().filter(|option| option.name != "broker.id"));
+    let node = || {
+        options(
+            BrokerConfig::table().into_iter().filter(|option| option.name != "broker.id").chain(QuorumConfig::table()),
+        )
+    };
+    object([
+        ("mode", choice(["zookeeper", "kraft", "ZooKeeper", "KRaft"])),
+        ("version", text("`fixed`, or a release from 0.11.0 to 3.9; in KRaft mode from 3.6 to 4.4")),
+        ("defects", defects(System::Kafka)),
+        ("options", node()),
+        ("controller_options", node()),
+        ("controllers", each(on_host([]))),
+        ("initial_controllers", list(whole())),
+        ("bootstrap_controllers", list(whole())),
+        ("brokers", each(on_host([("options", broker()), ("zookeeper.connect", list(whole()))]))),
+    ])
+}
+
+fn defects(system: System) -> Json {
+    list(choice(Defect::ALL.iter().filter(|defect| defect.facts().system == system).map(|defect| defect.word())))
+}
+
+/// Options by their real names. The editor shows the default.
+fn options(table: impl IntoIterator<Item = OptionInfo>) -> Json {
+    named_options(table.into_iter().map(|option| (option.name.to_owned(), option.default)))
+}
+
+fn named_options(table: impl IntoIterator<Item = (String, String)>) -> Json {
+    let option = |(name, default): (String, String)| {
+        let default = if default.is_empty() { "not set".to_owned() } else { format!("`{default}`") };
+        (name, json!({"type": ["string", "number", "boolean", "null"], "description": format!("Default: {default}")}))
+    };
+    let properties: Map<String, Json> = table.into_iter().map(option).collect();
+    json!({"type": ["object", "null"], "properties": properties, "additionalProperties": false})
+}
+
+fn workload() -> Json {
+    let client = |more: Vec<(&'static str, Json)>| {
+        object([("host", text("A host")), ("count", whole())].into_iter().chain(more))
+    };
+    let servers = json!({"anyOf": [choice(["all", "local"]), list(whole())]});
+    let sessions = vec![("servers", servers), ("shuffle", yes_or_no()), ("session_timeout", span()), ("pause", span())];
+    object([
+        ("topics", whole()),
+        ("partitions", whole()),
+        ("replication_factor", whole()),
+        ("records_per_second", whole()),
+        ("record_size", Value::Size.schema()),
+        ("end_offsets_every", span()),
+        ("skew", Value::Share.schema()),
+        ("topic_creation", choice(["admin", "auto"])),
+        ("begins", choice(["at-once", "fail-over"])),
+        ("admin", text("A host")),
+        ("producers", list(client(vec![("options", options(ProducerConfig::table()))]))),
+        (
+            "consumers",
+            list(client(vec![
+                ("group", text("The name of a consumer group")),
+                ("options", options(ConsumerConfig::table())),
+            ])),
+        ),
+        ("sessions", list(client(sessions))),
+    ])
+}
+
+fn mirror() -> Json {
+    object([
+        ("from", text("A cluster")),
+        ("to", text("A cluster")),
+        ("hosts", list(text("The host of a worker"))),
+        ("client_version", text("The release of its clients, from 3.6 to 4.4; by default that of the target cluster")),
+        ("options", named_options(MirrorConfig::table())),
+        ("lag", object([("records", whole()), ("time", span())])),
+        ("begins", choice(["at-once", "by-hand"])),
+    ])
+}
+
+fn laws() -> impl Iterator<Item = &'static str> {
+    crate::yaml::law_words().into_iter().map(|(word, _)| word)
+}
+
+fn expect() -> Json {
+    let words = Gauge::WORDS.iter().map(|(word, gauge)| (*word, bound(gauge.unit())));
+    let maps = [("controllers_seen_from", each(bound(Gauge::Controllers.unit()))), ("metrics", definition("metrics"))];
+    let gauges: Vec<(&str, Json)> = words.chain(maps).collect();
+    let totals: Vec<(&str, Json)> = Total::WORDS.iter().map(|(word, total)| (*word, bound(total.unit()))).collect();
+    let levels = Level::WORDS.iter().map(|(word, level)| (*word, bound(level.unit())));
+    let when = ["at", "from", "until", "over", "for"].map(|word| (word, span()));
+    let severities = choice(Severity::WORDS.iter().map(|(word, _)| *word));
+    let own = [("name", text("What the check is called")), ("severity", severities)];
+    let check = object(gauges.iter().cloned().chain(levels).chain(totals.iter().cloned()).chain(when).chain(own));
+    let moments = ["steady_state", "throughout", "at_end"].map(|moment| (moment, object(gauges.iter().cloned())));
+    let others = [("permitted_losses", whole()), ("known_breaches", list(choice(laws()))), ("checks", list(check))];
+    object(moments.into_iter().chain(totals).chain(others))
+}
+
+fn chaos() -> Json {
+    let weights = ChaosKind::ALL.iter().map(|kind| (kind.word(), whole()));
+    let profile = object([
+        ("faults", range(Value::Whole)),
+        ("lengths", range(Value::Span)),
+        ("loss", range(Value::Share)),
+        ("delay", range(Value::Span)),
+        ("disk_latency", range(Value::Span)),
+        ("stretch", range(Value::Span)),
+        ("victims", range(Value::Whole)),
+        ("weights", object(weights)),
+    ]);
+    json!({"anyOf": [choice(["default"]), profile]})
+}

@@ -1,0 +1,129 @@
+//! Which faults a world knows, how many, how long, how severe.
+
+use faultline_types::random::{Purpose, Random};
+use faultline_types::time::Span;
+
+use super::Profile;
+use crate::chaos::{ChaosKind, ChaosProfile, Group, Weights};
+use crate::scenario::Scenario;
+use crate::units::Share;
+
+/// The stream of a world that decides on its faults.
+const STREAM: u64 = 0;
+
+/// So many at most in worlds that have nothing else.
+const MOST_STORIES: u32 = 3;
+
+/// All kinds that a profile knows and that can be in that scenario.
+pub(super) fn every_kind(profile: Profile, scenario: &Scenario) -> Weights {
+    let all = match profile {
+        Profile::Wan => Group::Wan.kinds(),
+        Profile::Disk => Group::Disk.kinds(),
+        Profile::Clock => Group::Clock.kinds(),
+        Profile::Flap => Group::Flap.kinds(),
+        Profile::Everything => {
+            of([Group::Wan, Group::Machines, Group::Disk, Group::Clock, Group::Stories, Group::Mirrors])
+        }
+    };
+    all.into_iter().filter(|(kind, _)| kind.is_possible(scenario)).collect()
+}
+
+/// The kinds of several groups, one after the other.
+fn of<const N: usize>(groups: [Group; N]) -> Vec<(ChaosKind, u32)> {
+    groups.into_iter().flat_map(Group::kinds).collect()
+}
+
+/// The kinds that a world of a profile may have, with their weights. Two given kinds out of sixty hardly ever meet: half of
+/// the worlds that may have any kind keep to a group of kinds that have to do with each other.
+fn kinds(profile: Profile, random: &mut Random) -> Vec<(ChaosKind, u32)> {
+    let mut kinds = match profile {
+        Profile::Wan => Group::Wan.kinds(),
+        Profile::Disk => Group::Disk.kinds(),
+        Profile::Clock => Group::Clock.kinds(),
+        Profile::Flap => Group::Flap.kinds(),
+        Profile::Everything => match random.weighted(&[32, 18, 8, 12, 30]) {
+            0 => of([Group::Wan, Group::Machines, Group::Disk, Group::Clock, Group::Stories]),
+            1 => Group::Control.kinds(),
+            2 => Group::Wan.kinds(),
+            4 => Group::Stories.kinds(),
+            _ => of([Group::Machines, Group::Disk]),
+        },
+    };
+    kinds.sort_by_key(|(kind, weight)| (*kind, std::cmp::Reverse(*weight)));
+    kinds.dedup_by_key(|(kind, _)| *kind);
+    kinds
+}
+
+/// The chaos profile of a world.
+pub(super) fn draw(profile: Profile, scenario: &Scenario, world: u64) -> ChaosProfile {
+    let mut random = Random::new(world, Purpose::World, STREAM);
+    let random = &mut random;
+    let mut kinds = kinds(profile, random);
+    if profile == Profile::Everything {
+        kinds.extend(Group::Mirrors.kinds());
+    }
+    kinds.retain(|(kind, _)| kind.is_possible(scenario));
+    if kinds.is_empty() {
+        // One site has no WAN to be disturbed: what remains of a network is the way to a host.
+        kinds = vec![(ChaosKind::Isolate, 1), (ChaosKind::PairCut, 1)];
+    }
+    let always = *random.pick(&kinds);
+    // Half of the kinds are off, or more: what they would hide can be seen. What takes the same kind of fault twice or three
+    // times is found where few others are on.
+    let one_of = *random.pick(&[2, 5, 12]);
+    let mut on: Weights = kinds.into_iter().filter(|_| random.chance(1, one_of)).collect();
+    if on.is_empty() {
+        on = [always].into_iter().collect();
+    }
+    let short = profile == Profile::Flap;
+    let most = random.log_uniform(if short { 4 } else { 3 }, if short { 30 } else { 24 }) as u32;
+    // A story is some faults by itself, and is understood best alone.
+    let told = on.iter().all(|(kind, _)| kind.groups().iter().any(|(group, _)| *group == Group::Stories));
+    ChaosProfile {
+        faults: (1, if told { most.min(MOST_STORIES) } else { most }),
+        lengths: lengths(short, scenario.phases.faults, random),
+        loss: loss(random),
+        delay: spread((Span::from_ms(20), Span::from_secs(8)), random),
+        disk_latency: spread((Span::from_ms(2), Span::from_secs(15)), random),
+        stretch: stretch(scenario.phases.faults, random),
+        victims: victims(random),
+        weights: on,
+    }
+}
+
+/// In two worlds of three faults come close together, from within seconds to within the phase.
+fn stretch(phase: Span, random: &mut Random) -> Option<(Span, Span)> {
+    let close = random.chance(2, 3);
+    close.then(|| (Span::from_secs(1).min(phase), Span::from_secs(60).min(phase)))
+}
+
+/// In two worlds of three the faults of a schedule hit the same few processes.
+fn victims(random: &mut Random) -> Option<(u32, u32)> {
+    [None, Some((1, 2)), Some((1, 4))][random.weighted(&[1, 1, 1])]
+}
+
+/// How long faults last. What breaks clusters is often an outage about as long as a timeout, so worlds differ by decades.
+fn lengths(short: bool, phase: Span, random: &mut Random) -> (Span, Span) {
+    let (low, high) = match if short { 0 } else { random.weighted(&[20, 25, 25, 30]) } {
+        0 => (Span::from_ms(50), Span::from_secs(8)),
+        1 => (Span::from_secs(2), Span::from_secs(30)),
+        2 => (Span::from_secs(15), Span::from_secs(90)),
+        _ => (Span::from_ms(100), Span::from_secs(120)),
+    };
+    let high = high.min(phase);
+    (low.min(high), high)
+}
+
+/// A part of a range on a logarithmic scale, in whole milliseconds.
+fn spread((low, high): (Span, Span), random: &mut Random) -> (Span, Span) {
+    let mut draw = || Span::from_ms(random.log_uniform(low.as_ms().max(1), high.as_ms().max(1)));
+    let (a, b) = (draw(), draw());
+    (a.min(b), a.max(b))
+}
+
+/// Shares of lost packets, in whole percent.
+fn loss(random: &mut Random) -> (Share, Share) {
+    let mut draw = || Share::from_ppm(random.log_uniform(1, 60) as u32 * 10_000);
+    let (a, b) = (draw(), draw());
+    if a < b { (a, b) } else { (b, a) }
+}

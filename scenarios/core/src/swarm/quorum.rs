@@ -1,0 +1,44 @@
+//! The controllers of a world in KRaft mode.
+
+use faultline_types::id::{BrokerId, HostId};
+use faultline_types::kafka::config::BrokerConfig;
+use faultline_types::random::Random;
+
+use crate::cluster::{Controller, Quorum};
+
+/// Controllers are numbered from here on: no broker of a world has such an id.
+const FIRST: i32 = 101;
+
+/// Gives each host a controller, and all of them their settings.
+pub(super) fn draw(quorum: &mut Quorum, hosts: &[HostId], random: &mut Random) {
+    let controllers = (FIRST..).zip(hosts).map(|(id, host)| Controller { id: BrokerId(id), host: *host });
+    quorum.controllers = controllers.collect();
+    (quorum.bootstrap, quorum.broker_config, quorum.misplaced) = (None, None, Vec::new());
+    if let Some(initial) = &mut quorum.initial {
+        *initial = quorum.controllers.iter().map(|controller| controller.id).collect();
+    }
+    let config = &mut quorum.config;
+    // The defaults, and what people set who want it quicker, or have a bad line.
+    (config.election_timeout_ms, config.fetch_timeout_ms) =
+        *random.pick(&[(1_000, 2_000), (1_000, 2_000), (500, 1_000), (2_000, 5_000)]);
+    // The shorter a session, the more faults outlast it.
+    (config.heartbeat_interval_ms, config.session_timeout_ms) =
+        *random.pick(&[(2_000, 9_000), (2_000, 9_000), (1_000, 4_500), (2_000, 18_000)]);
+    config.max_idle_interval_ms = *random.pick(&[500, 500, 100, 2_000]);
+    config.append_linger_ms = *random.pick(&[25, 25, 0]);
+}
+
+/// What brokers need for ZooKeeper alone is not worth a line of a file.
+pub(super) fn forget_zookeeper(config: &mut BrokerConfig) {
+    let BrokerConfig {
+        zookeeper_session_timeout_ms,
+        zookeeper_connection_timeout_ms,
+        zookeeper_client_cnxn_socket,
+        inter_broker_protocol_version,
+        ..
+    } = BrokerConfig::default();
+    config.zookeeper_session_timeout_ms = zookeeper_session_timeout_ms;
+    config.zookeeper_connection_timeout_ms = zookeeper_connection_timeout_ms;
+    config.zookeeper_client_cnxn_socket = zookeeper_client_cnxn_socket;
+    config.inter_broker_protocol_version = inter_broker_protocol_version;
+}

@@ -1,0 +1,259 @@
+//! The faults of one scenario on the cluster of another.
+//!
+//! Whoever is hit keeps his place: the second broker of the first site stays the second broker of the first site. Roles such as
+//! the controller are the same everywhere, and ZooKeeper servers and controllers of KRaft mode stand for each other.
+
+use std::collections::BTreeMap;
+
+use faultline_types::id::{HostId, ProcessId};
+
+use crate::choice::{AnyOf, Choice};
+use crate::deployment::{Deployment, Process, ProcessKind};
+use crate::fault::{Fault, ProcessSelector};
+use crate::reduce::Moves;
+use crate::scenario::Scenario;
+use crate::schedule::Planned;
+use crate::topology::SiteId;
+
+impl Scenario {
+    /// This scenario's cluster, clients and expectations under the faults of `other`, with its phases and what an operator does at
+    /// their end. Besides, what has to be said: who stands for whom, which faults hit nobody here, and which expectations were
+    /// [dropped](Scenario::drop_schedule_expectations).
+    ///
+    /// # Errors
+    /// No fault of `other` would hit anybody.
+    pub fn under_faults_of(&self, other: &Self) -> Result<(Self, Vec<String>), String> {
+        let moves = moves(other, self);
+        let other = &other.as_said_in(self);
+        let mut remarks = Vec::new();
+        let mut faults = Vec::new();
+        for planned in &other.faults {
+            match moved(planned, &moves, self) {
+                Some(planned) => faults.push(planned),
+                None => remarks.push(format!("left out: {}, which hits nobody here", planned.fault.text(other))),
+            }
+        }
+        let sites = self.topology.sites.len();
+        if faults.is_empty() && other.chaos.is_none() {
+            let hint = if sites < other.topology.sites.len() {
+                format!(": it has {} sites, and this cluster has {sites}", other.topology.sites.len())
+            } else {
+                String::new()
+            };
+            return Err(format!("no fault of `{}` hits anybody in this cluster{hint}", other.name));
+        }
+        if sites > 1 && !other.faults.is_empty() {
+            let pairs = other.topology.sites.iter().zip(&self.topology.sites);
+            let pairs: Vec<String> = pairs.map(|(theirs, ours)| format!("{ours} is its {theirs}")).collect();
+            remarks.push(format!("faults of `{}`: {}", other.name, pairs.join(", ")));
+        }
+        let mut chaos = other.chaos.clone();
+        if let Some(profile) = &mut chaos {
+            profile.weights = profile.weights.clone().only(|kind| kind.is_possible(self));
+        }
+        let mut rollback = other.rollback.clone();
+        rollback.restart = rollback.restart.iter().filter_map(|process| moves.process(*process)).collect();
+        let mut own = self.clone();
+        remarks.extend(own.drop_schedule_expectations());
+        let scenario = Self {
+            name: format!("{}-under-{}", self.name, other.name),
+            phases: other.phases.clone(),
+            faults,
+            chaos,
+            rollback,
+            ..own
+        };
+        Ok((scenario, remarks))
+    }
+}
+
+impl Scenario {
+    /// Its faults as a cluster of the other one's mode names those whom they hit.
+    fn as_said_in(&self, other: &Self) -> Self {
+        let mut scenario = self.clone();
+        if self.cluster.kafka.quorum.is_some() == other.cluster.kafka.quorum.is_some() {
+            return scenario;
+        }
+        let deployment = self.deployment();
+        let leader = other.ensemble_leader();
+        let renamed = |process: ProcessSelector| match process {
+            ProcessSelector::ZooKeeperLeader => leader,
+            ProcessSelector::ZooKeeper(sid) => deployment.zookeeper(sid).map_or(process, ProcessSelector::Process),
+            process => process,
+        };
+        for planned in &mut scenario.faults {
+            planned.fault.processes_mut().into_iter().for_each(|process| *process = renamed(*process));
+            if let Some(Choice::Processes { any, .. }) = &mut planned.choice {
+                any.of.iter_mut().for_each(|process| *process = renamed(*process));
+            }
+        }
+        scenario
+    }
+}
+
+fn moved(planned: &Planned, moves: &Moves, scenario: &Scenario) -> Option<Planned> {
+    let is_zookeepers =
+        matches!(planned.fault, Fault::DeleteController | Fault::AuthFailed { .. } | Fault::Reconfigure { .. });
+    let is_quorums = matches!(
+        planned.fault,
+        Fault::AddController { .. } | Fault::RemoveController { .. } | Fault::UpgradeKraftVersion
+    );
+    let has_quorum = scenario.cluster.kafka.quorum.is_some();
+    if is_zookeepers && has_quorum || is_quorums && !has_quorum {
+        return None;
+    }
+    let mut planned = planned.clone();
+    let choice = match planned.choice.take() {
+        None => None,
+        Some(choice) => Some(moved_choice(choice, moves)?),
+    };
+    planned.choice = choice;
+    if !planned.fault.relocate(moves) {
+        return None;
+    }
+    let deployment = scenario.deployment();
+    for process in planned.fault.processes_mut() {
+        match process {
+            ProcessSelector::LeaderOf(partition) => {
+                partition.partition %= scenario.workload.partitions.max(1);
+                partition.topic.0 %= scenario.workload.topics.max(1);
+            }
+            ProcessSelector::Process(id) => {
+                *process = deployment.process(*id).map_or(*process, Process::selector);
+            }
+            _ => {}
+        }
+    }
+    Some(planned)
+}
+
+fn moved_choice(choice: Choice, moves: &Moves) -> Option<Choice> {
+    fn some<T: Copy>(any: AnyOf<T>, new: impl Fn(T) -> Option<T>) -> Option<AnyOf<T>> {
+        let of: Vec<T> = any.of.into_iter().filter_map(new).collect();
+        (!of.is_empty()).then(|| AnyOf { count: any.count.min(of.len() as u32), of })
+    }
+    Some(match choice {
+        Choice::Processes { any, every } => Choice::Processes { any: some(any, |p| moves.process(p))?, every },
+        Choice::Hosts { any, every } => Choice::Hosts { any: some(any, |host| moves.host_selector(host))?, every },
+        Choice::From(any) => Choice::From(some(any, |place| moves.place(place))?),
+        Choice::To(any) => Choice::To(some(any, |place| moves.place(place))?),
+        Choice::Split { shape, hosts } => {
+            let hosts: Vec<HostId> = hosts.into_iter().filter_map(|host| moves.host(host)).collect();
+            Choice::Split { shape, hosts }
+        }
+    })
+}
+
+/// Whether two processes do the same.
+fn is_alike(one: &ProcessKind, other: &ProcessKind) -> bool {
+    let keeps_metadata = |kind| matches!(kind, &ProcessKind::ZooKeeper { .. } | &ProcessKind::Controller { .. });
+    std::mem::discriminant(one) == std::mem::discriminant(other) || keeps_metadata(one) && keeps_metadata(other)
+}
+
+/// Who of `to` stands for whom of `from`.
+fn moves(from: &Scenario, to: &Scenario) -> Moves {
+    let (theirs, ours) = (from.deployment(), to.deployment());
+    let site = |site: SiteId| Some(site).filter(|site| usize::from(site.0) < to.topology.sites.len());
+    let counterpart = |process: &Process| -> Option<&Process> {
+        let of = |deployment: &'_ Deployment| -> Vec<ProcessId> {
+            deployment.processes.iter().filter(|other| is_alike(&process.kind, &other.kind)).map(|p| p.id).collect()
+        };
+        let at = |deployment: &Deployment, scenario: &Scenario, wanted: SiteId| -> Vec<ProcessId> {
+            let stands = |id: &ProcessId| {
+                let host = deployment.processes[usize::from(id.0)].host;
+                scenario.topology.hosts[usize::from(host.0)].site == wanted
+            };
+            of(deployment).into_iter().filter(stands).collect()
+        };
+        let place = from.topology.hosts[usize::from(process.host.0)].site;
+        let near = site(place).and_then(|site| {
+            let position = at(&theirs, from, place).iter().position(|id| *id == process.id)?;
+            at(&ours, to, site).get(position).copied()
+        });
+        let position = of(&theirs).iter().position(|id| *id == process.id)?;
+        let id =
+            if to.topology.sites.len() < from.topology.sites.len() { of(&ours).get(position).copied() } else { near };
+        ours.processes.get(usize::from(id?.0))
+    };
+    let pairs: Vec<(&Process, Option<&Process>)> =
+        theirs.processes.iter().map(|process| (process, counterpart(process))).collect();
+    let host = |host: HostId| {
+        let on = pairs.iter().find(|(process, other)| process.host == host && other.is_some());
+        on.and_then(|(_, other)| other.map(|process| process.host))
+    };
+    let mut moves = Moves {
+        sites: from.topology.site_ids().map(site).collect(),
+        hosts: from.topology.host_ids().map(host).collect(),
+        processes: pairs.iter().map(|(_, other)| other.map(|process| process.id)).collect(),
+        brokers: BTreeMap::new(),
+        servers: BTreeMap::new(),
+    };
+    for (process, other) in &pairs {
+        match (&process.kind, other.map(|other| &other.kind)) {
+            (ProcessKind::Broker { broker }, Some(ProcessKind::Broker { broker: new })) => {
+                moves.brokers.insert(*broker, *new);
+            }
+            (ProcessKind::ZooKeeper { sid }, Some(ProcessKind::ZooKeeper { sid: new })) => {
+                moves.servers.insert(*sid, *new);
+            }
+            _ => {}
+        }
+    }
+    moves
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::library::find;
+
+    #[test]
+    fn faults_hit_whoever_stands_in_the_same_place() {
+        let scenario =
+            |name: &str| find(name).and_then(|entry| entry.scenario().map_err(|e| format!("{e:?}"))).unwrap();
+        let cluster = scenario("stretch-cluster");
+        for name in ["one-way-wan-cut", "controller-host-crash", "rolling-restart", "kill-everything"] {
+            let donor = scenario(name);
+            let (moved, _) = cluster.under_faults_of(&donor).unwrap();
+            assert_eq!(moved.faults, donor.faults, "{name}: both clusters are the same");
+            assert_eq!((&moved.cluster, moved.chaos.is_some()), (&cluster.cluster, donor.chaos.is_some()));
+        }
+        let one_site = scenario("last-replica-standing");
+        assert!(one_site.topology.sites.len() == 1);
+        let error = one_site.under_faults_of(&scenario("one-way-wan-cut")).unwrap_err();
+        assert!(error.contains("it has 2 sites, and this cluster has 1"), "{error}");
+        // Four brokers are killed there, and three are here.
+        let (moved, remarks) = one_site.under_faults_of(&scenario("kill-everything")).unwrap();
+        let text = moved.to_yaml();
+        assert_eq!(Scenario::parse("moved.yaml", &text).as_ref(), Ok(&moved), "{text}");
+        assert!(remarks.iter().any(|remark| remark.starts_with("left out: ")), "{remarks:?}");
+    }
+
+    #[test]
+    fn controllers_stand_for_zookeeper_servers_and_the_other_way_round() {
+        let scenario =
+            |name: &str| find(name).and_then(|entry| entry.scenario().map_err(|e| format!("{e:?}"))).unwrap();
+        let with = |name: &str, faults: &str| {
+            let text = scenario(name).to_yaml();
+            let (before, rest) = text.split_once("schedule:\n").expect("it has a schedule");
+            let after = rest.split_once("\nexpect:").map_or("", |(_, after)| after);
+            let text = format!("{before}schedule:\n  faults: [{faults}]\nexpect:{after}");
+            Scenario::parse("t.yaml", &text).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"))
+        };
+        let text = |scenario: &Scenario| -> Vec<String> {
+            scenario.faults.iter().map(|planned| planned.fault.text(scenario)).collect()
+        };
+        let faults = "{at: 1s, for: 1s, fault: kill, process: zk2}, {at: 2s, for: 1s, fault: pause, process: zk-leader}, \
+                      {at: 3s, fault: delete-controller}, {at: 4s, for: 1s, fault: kill, process: broker3}";
+        let (old, kraft) = (with("stretch-cluster", faults), scenario("kraft-stretch-cluster"));
+        let (moved, remarks) = kraft.under_faults_of(&old).unwrap();
+        assert_eq!(text(&moved), ["kill controller102", "pause controller", "kill broker3"]);
+        assert!(remarks[0].starts_with("left out: "), "{remarks:?}");
+        assert!(moved.is_sound(), "{}", moved.to_yaml());
+        let back = with("kraft-stretch-cluster", "{at: 1s, for: 1s, fault: kill, process: controller103}");
+        let (moved, _) = scenario("stretch-cluster").under_faults_of(&back).unwrap();
+        assert_eq!(text(&moved), ["kill zk3"]);
+        assert!(moved.is_sound(), "{}", moved.to_yaml());
+        assert!(kraft.under_faults_of(&scenario("stretch-cluster")).unwrap().0.is_sound(), "drawn faults too");
+    }
+}

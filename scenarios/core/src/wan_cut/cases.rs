@@ -1,0 +1,101 @@
+//! Rows of the table of outcomes, for any number of sites.
+
+use faultline_types::time::Span;
+
+use super::{LENGTHS, Variant, light, name};
+use crate::fault::Fault;
+use crate::scenario::Scenario;
+use crate::schedule::FOREVER;
+use crate::units::show_span;
+use crate::wan::{self, SLOW_DELAY, SiteFailure};
+
+/// One way in which the sites of a cluster fail.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Case {
+    /// Name for `--variant`: `plain`, `isolate-zone-a`.
+    pub name: String,
+    /// Description in one line.
+    pub text: String,
+    kind: Kind,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Kind {
+    TwoSites(Variant),
+    /// Simultaneous faults, with a label for the scenario's name. Site names may not be valid there.
+    Faults(String, Vec<Fault>),
+}
+
+impl Case {
+    /// Returns the cases for the layout of `base`: every [`Variant`] for two sites; for more, each failure of each site,
+    /// the cut of each link, and the cut of all links. Empty for a single site.
+    pub fn all(base: &Scenario) -> Vec<Self> {
+        let topology = &base.topology;
+        let sites = wan::inhabited(topology);
+        if sites.len() <= 2 {
+            let case =
+                |it: Variant| Self { name: it.word().to_owned(), text: it.text().to_owned(), kind: Kind::TwoSites(it) };
+            return Variant::ALL.into_iter().filter(|_| sites.len() == 2).map(case).collect();
+        }
+        let mut cases = Vec::new();
+        for (word, failure) in SiteFailure::WORDS {
+            for site in &sites {
+                let place = topology.site_name(*site);
+                let text = match failure {
+                    SiteFailure::Isolate => format!("{place} is partitioned from all other sites"),
+                    SiteFailure::PowerLoss => format!("every host in {place} loses power"),
+                    SiteFailure::OneWay => format!("packets from {place} are dropped; packets to it arrive"),
+                    SiteFailure::Slow => format!("packets to and from {place} take {} longer", show_span(SLOW_DELAY)),
+                };
+                let kind = Kind::Faults(format!("{word}-site-{}", site.0 + 1), failure.faults(topology, *site, None));
+                cases.push(Self { name: format!("{word}-{place}"), text, kind });
+            }
+        }
+        for (a, b) in sites.iter().flat_map(|a| sites.iter().filter(move |b| a < *b).map(move |b| (*a, *b))) {
+            let (one, other) = (topology.site_name(a), topology.site_name(b));
+            let faults = SiteFailure::Isolate.faults(topology, a, Some(b));
+            cases.push(Self {
+                name: format!("link-{one}-{other}"),
+                text: format!("only the link between {one} and {other} is cut"),
+                kind: Kind::Faults(format!("link-{}-{}", a.0 + 1, b.0 + 1), faults),
+            });
+        }
+        let (plain, text) = (Variant::Plain.word().to_owned(), "every site is partitioned from every other".to_owned());
+        cases.push(Self {
+            name: plain.clone(),
+            text,
+            kind: Kind::Faults(plain, wan::cut(topology, None).into_iter().collect()),
+        });
+        cases
+    }
+
+    /// Returns the default durations for the layout of `base`. With three or more sites they include [`FOREVER`], since such
+    /// a cluster is built to outlive a site.
+    pub fn durations(base: &Scenario) -> Vec<Span> {
+        LENGTHS.into_iter().chain((wan::inhabited(&base.topology).len() > 2).then_some(FOREVER)).collect()
+    }
+
+    /// Returns `base` with a light load and this case as its only fault; `None` if the case does not fit the cluster or the
+    /// duration.
+    pub fn scenario(&self, base: &Scenario, duration: Span) -> Option<Scenario> {
+        match &self.kind {
+            Kind::TwoSites(variant) => variant.of(base, duration),
+            Kind::Faults(label, faults) => {
+                let scenario = light(base).only_all(faults.clone(), duration);
+                Some(Scenario { name: name(label, duration), description: self.text.clone(), ..scenario })
+            }
+        }
+    }
+}
+
+#[test]
+fn every_case_of_every_layout_is_a_valid_file() {
+    for (name, count) in [("three-zones", 16), ("two-sites-witness", 16), ("dr-stretch", 16), ("stretch-cluster", 9)] {
+        let base = Scenario::library(name).unwrap();
+        let scenarios: Vec<_> = Case::all(&base).iter().filter_map(|case| case.scenario(&base, FOREVER)).collect();
+        assert_eq!(scenarios.len(), count, "{name}");
+        for scenario in scenarios {
+            assert_eq!(Scenario::parse("printed.yaml", &scenario.to_yaml()), Ok(scenario));
+        }
+    }
+}

@@ -1,0 +1,131 @@
+//! `base: stretch-cluster`: a file that says only in what it differs from another one.
+
+use std::path::Path;
+
+use super::node::{self, Key, Node, Position, SyntaxError, Value};
+
+/// Bases of bases; nobody follows more, and a circle has no end.
+const MAX_BASES: usize = 8;
+/// What a scenario says of itself is not true of one that is made of it.
+const OWN: [&str; 3] = ["name", "description", "demonstrates"];
+
+/// Finds the text of the scenario that a file names as its base, or says why there is none.
+pub(crate) type Find<'a> = &'a dyn Fn(&str) -> Result<String, String>;
+
+/// The file with everything that it leaves to its base.
+pub(super) fn completed(file: Node, find: Find<'_>) -> Result<Node, SyntaxError> {
+    completed_below(file, find, MAX_BASES)
+}
+
+fn completed_below(mut file: Node, find: Find<'_>, bases: usize) -> Result<Node, SyntaxError> {
+    let Value::Map(entries) = &mut file.value else { return Ok(file) };
+    let Some(index) = entries.iter().position(|(key, _)| key.name == "base") else { return Ok(file) };
+    let (_, named) = entries.remove(index);
+    let at = named.at;
+    let bad = |what: String| (at, format!("base: {what}"));
+    let Some(name) = named.scalar().filter(|name| !name.is_empty()) else {
+        return Err(bad("expected the name of a scenario, such as stretch-cluster, or a scenario file".to_owned()));
+    };
+    if bases == 0 {
+        return Err(bad(format!("more than {MAX_BASES} bases, one upon the other")));
+    }
+    let text = find(name).map_err(bad)?;
+    let in_base = |(inner, what): SyntaxError| bad(format!("{name}:{}:{}: {what}", inner.line, inner.column));
+    // A base names its own base relative to itself. Names in the library have no dot or slash.
+    let find_next = |next: &str| match next.contains(['/', '\\', '.']) {
+        true => find(&Path::new(name).with_file_name(next).to_string_lossy()),
+        false => find(next),
+    };
+    let mut base =
+        completed_below(node::read(&text, "scenario").map_err(in_base)?, &find_next, bases - 1).map_err(in_base)?;
+    if let Value::Map(entries) = &mut base.value {
+        entries.retain(|(key, _)| !OWN.contains(&key.name.as_str()));
+    }
+    // What is wrong in the whole is mended in this file.
+    move_to(&mut base, at);
+    Ok(merged(base, file, ""))
+}
+
+/// Maps are put together; of anything else the file's own counts. Nothing in place of something takes it away.
+pub fn merged(base: Node, own: Node, name: &str) -> Node {
+    // What happens is one story: half of another one makes none.
+    let (Value::Map(inherited), Value::Map(_), false) = (&base.value, &own.value, name == "schedule") else {
+        return own;
+    };
+    let inherited = inherited.clone();
+    let Value::Map(own_entries) = own.value else { return base };
+    let is_said = |key: &Key| own_entries.iter().any(|(own, _)| own.name == key.name);
+    let mut entries: Vec<_> = inherited.iter().filter(|(key, _)| !is_said(key)).cloned().collect();
+    for (key, node) in own_entries {
+        match inherited.iter().find(|(other, _)| other.name == key.name) {
+            Some(_) if node.scalar() == Some("") => {}
+            Some((_, below)) => {
+                let node = merged(below.clone(), node, &key.name);
+                entries.push((key, node));
+            }
+            None => entries.push((key, node)),
+        }
+    }
+    Node { at: own.at, value: Value::Map(entries) }
+}
+
+fn move_to(node: &mut Node, at: Position) {
+    node.at = at;
+    match &mut node.value {
+        Value::Scalar(_) => {}
+        Value::List(nodes) => nodes.iter_mut().for_each(|node| move_to(node, at)),
+        Value::Map(entries) => entries.iter_mut().for_each(|(key, node)| {
+            key.at = at;
+            move_to(node, at);
+        }),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::Scenario;
+
+    #[test]
+    fn a_base_in_another_directory_finds_its_own_base_there() {
+        let find = |name: &str| match name {
+            "shared/a.yaml" => Ok("base: b.yaml\n".to_owned()),
+            "shared/b.yaml" => Ok("base: stretch-cluster\nworkload: {topics: 3}\n".to_owned()),
+            _ => crate::library::find(name).map(|entry| entry.text.to_owned()),
+        };
+        assert_eq!(Scenario::parse_upon("mine.yaml", "base: shared/a.yaml\n", &find).unwrap().workload.topics, 3);
+    }
+
+    fn parsed(text: &str) -> Result<Scenario, String> {
+        Scenario::parse("mine.yaml", text).map_err(|errors| errors[0].to_string())
+    }
+
+    #[test]
+    fn a_file_says_only_what_differs() {
+        let base = Scenario::library("stretch-cluster").unwrap();
+        let text = "name: mine\nbase: stretch-cluster\ncluster: {kafka: {options: {min.insync.replicas: 2}}}\n\
+                    schedule: {faults: [{at: 5s, for: 10s, fault: cut, between: [london, frankfurt]}]}\nexpect: {at_end: }\n";
+        let mine = parsed(text).unwrap();
+        assert_eq!((mine.name.as_str(), mine.description.as_str()), ("mine", ""));
+        assert!(mine.cluster.kafka.brokers.iter().all(|broker| broker.config.min_insync_replicas == 2));
+        assert_eq!((mine.topology, mine.workload), (base.topology, base.workload));
+        assert_eq!(parsed("base: stretch-cluster").unwrap().name, "mine", "as its file");
+        assert_eq!((mine.faults.len(), mine.chaos), (1, None), "the drawn faults of the base are gone");
+        assert_eq!((mine.expect.at_end.len(), mine.expect.steady_state), (0, base.expect.steady_state));
+    }
+
+    #[test]
+    fn what_is_wrong_is_told_at_the_line_that_can_mend_it() {
+        for (text, expected) in [
+            ("name: x\nbase: strech-cluster", "mine.yaml:2:7: base: there is no scenario `strech-cluster`"),
+            ("name: x\nbase: [a]", "mine.yaml:2:7: base: expected the name"),
+            ("name: x\nbase: stretch-cluster\ntopology: {hosts: {zk4.fra: }}", "mine.yaml:2:7: cluster.zookeeper"),
+            ("name: x\nbase: stretch-cluster\nworkload: {topics: 1, topics: 2}", "given twice"),
+        ] {
+            let error = parsed(text).unwrap_err();
+            assert!(error.contains(expected), "{text}: {error}");
+        }
+        let itself = |_: &str| Ok("name: x\nbase: me".to_owned());
+        let errors = Scenario::parse_upon("me", "name: x\nbase: me", &itself).unwrap_err();
+        assert!(errors[0].message.contains("more than 8 bases"), "{errors:?}");
+    }
+}

@@ -1,0 +1,421 @@
+//! `cluster:`.
+
+use faultline_types::defect::{Defect, Defects, System};
+use faultline_types::id::{BrokerId, HostId, Sid};
+use faultline_types::kafka::config::BrokerConfig;
+use faultline_types::kafka::inter_broker_protocol::ProtocolVersion;
+use faultline_types::kafka::kraft::config::QuorumConfig;
+use faultline_types::kafka::kraft::rules::KraftRelease;
+use faultline_types::kafka::release::KafkaRelease;
+use faultline_types::options::{OptionError, OptionInfo};
+use faultline_types::time::Span;
+use faultline_types::zk::config::ZooKeeperConfig;
+use faultline_types::zk::release::ZooKeeperRelease;
+
+use super::fields::{Fields, Item, join, unknown};
+use super::node::{Key, Value};
+use super::unsupported;
+use crate::cluster::{Broker, Cluster, Controller, FIXED, Kafka, Quorum, ZooKeeper, ZooKeeperServer};
+use crate::node_options::{Misplaced, NodeOptions};
+use crate::topology::Topology;
+
+/// What `mode` is where there is no ZooKeeper.
+const KRAFT: &str = "kraft";
+/// Values of `mode`. Case is ignored, since Kafka writes them "ZooKeeper" and "KRaft".
+const MODES: [&str; 2] = ["zookeeper", KRAFT];
+/// As in `kafka-storage.sh format --initial-controllers`.
+const INITIAL: &str = "initial_controllers";
+/// As in `controller.quorum.bootstrap.servers`.
+const BOOTSTRAP: &str = "bootstrap_controllers";
+/// Options in which the controllers' files differ from `options`.
+pub(super) const CONTROLLER_OPTIONS: &str = "controller_options";
+
+pub(super) fn read(item: &Item<'_>, topology: &Topology) -> Cluster {
+    let mut fields = item.fields();
+    let cluster = read_systems(&mut fields, topology);
+    fields.finish();
+    cluster
+}
+
+/// `zookeeper:` and `kafka:`, among whatever else is said of a cluster.
+pub(super) fn read_systems(fields: &mut Fields<'_>, topology: &Topology) -> Cluster {
+    let kafka = fields.optional("kafka");
+    let is_kraft = kafka.as_ref().is_some_and(|item| is_kraft(item));
+    let zookeeper = if is_kraft { fields.optional("zookeeper") } else { fields.required("zookeeper") };
+    if let Some(item) = zookeeper.as_ref().filter(|_| is_kraft) {
+        item.error("a cluster in KRaft mode has no ZooKeeper: its controllers stand in `kafka.controllers`");
+    }
+    let zookeeper =
+        zookeeper.filter(|_| !is_kraft).map_or_else(ZooKeeper::none, |item| read_zookeeper(&item, topology));
+    let kafka = kafka.map_or_else(no_kafka, |item| read_kafka(&item, topology, &zookeeper));
+    Cluster { zookeeper, kafka }
+}
+
+fn is_mode(word: &str) -> bool {
+    MODES.iter().any(|mode| mode.eq_ignore_ascii_case(word))
+}
+
+/// Whether to read `kafka` in KRaft mode. With an invalid `mode` the other fields decide, so that it causes one error only.
+fn is_kraft(kafka: &Item<'_>) -> bool {
+    let is_meant = |mode: &str| match is_mode(mode) {
+        true => mode.eq_ignore_ascii_case(KRAFT),
+        false => kafka.node.get("controllers").is_some(),
+    };
+    kafka.node.text("mode").is_some_and(is_meant)
+}
+
+pub(super) fn no_cluster() -> Cluster {
+    Cluster { zookeeper: ZooKeeper::none(), kafka: no_kafka() }
+}
+
+fn no_kafka() -> Kafka {
+    Kafka { version: FIXED.to_owned(), defects: Defects::NONE, brokers: Vec::new(), quorum: None }
+}
+
+fn read_zookeeper(item: &Item<'_>, topology: &Topology) -> ZooKeeper {
+    let mut fields = item.fields();
+    let release = read_release(&mut fields, ZooKeeperRelease::parse);
+    let mut zookeeper = ZooKeeper { version: version(release), ..ZooKeeper::none() };
+    let known = release.map(ZooKeeperRelease::defects).unwrap_or_default();
+    zookeeper.defects = read_defects(&mut fields, System::ZooKeeper, known);
+    zookeeper.config = zookeeper.server_defaults();
+    if let Some(options) = fields.optional("options") {
+        apply(&options, &ZooKeeperConfig::table(), |name, value| zookeeper.config.set(name, value));
+        let config = &zookeeper.config;
+        if let (Some(min), Some(max)) = (config.min_session_timeout, config.max_session_timeout)
+            && min > max
+        {
+            options.error(format!("`minSessionTimeout` ({min}) is greater than `maxSessionTimeout` ({max})"));
+        }
+    }
+    let servers = fields.required("servers");
+    for (key, server) in servers.iter().flat_map(|servers| servers.entries("servers")) {
+        let sid = number(key, &server, 1..=255u8).map(Sid);
+        let mut start = Span::ZERO;
+        let host = host_entry(&server, topology, |fields| start = fields.span("start", Span::ZERO));
+        if let (Some(sid), Some(host)) = (sid, host) {
+            zookeeper.servers.push(ZooKeeperServer { sid, host, start });
+        }
+    }
+    if let Some(servers) = servers.filter(|_| zookeeper.servers.is_empty()) {
+        servers.error("an ensemble needs at least one server");
+    }
+    zookeeper.servers.sort_by_key(|server| server.sid);
+    fields.finish();
+    zookeeper
+}
+
+fn read_kafka(item: &Item<'_>, topology: &Topology, zookeeper: &ZooKeeper) -> Kafka {
+    let mut fields = item.fields();
+    let is_kraft = is_kraft(item);
+    if let Some(mode) = fields.optional("mode").filter(|mode| !mode.node.scalar().is_some_and(is_mode)) {
+        mode.choice(&MODES.map(|word| (word, ())));
+    }
+    let mut kafka = if is_kraft {
+        let release = read_release(&mut fields, KraftRelease::parse);
+        let controllers =
+            fields.required("controllers").map_or_else(Vec::new, |item| read_controllers(&item, topology));
+        let initial = fields.optional(INITIAL).map(|item| read_initial(&item, &controllers, release));
+        let bootstrap = fields.optional(BOOTSTRAP).map(|item| {
+            read_nodes(&item, &controllers, "nobody could be asked for the leader: name at least one controller")
+        });
+        let quorum = Quorum {
+            config: QuorumConfig::default(),
+            broker_config: None,
+            misplaced: Vec::new(),
+            controllers,
+            initial,
+            bootstrap,
+        };
+        Kafka { version: version(release), quorum: Some(quorum), ..no_kafka() }
+    } else {
+        for name in ["controllers", CONTROLLER_OPTIONS, INITIAL, BOOTSTRAP] {
+            if let Some(controllers) = fields.optional(name) {
+                controllers
+                    .error("only a cluster in KRaft mode has controllers of their own; say so with `mode: kraft`");
+            }
+        }
+        Kafka { version: version(read_release(&mut fields, KafkaRelease::parse)), ..no_kafka() }
+    };
+    kafka.defects = read_defects(&mut fields, System::Kafka, kafka.known_defects());
+    let mut common = kafka.broker_defaults();
+    if let Some(options) = fields.optional("options") {
+        apply_broker(&options, &mut common, kafka.quorum.as_mut().map(|quorum| &mut quorum.config));
+        check_options(&options, &common);
+        check_protocol(&options, &common, &kafka);
+    }
+    let brokers = fields.required("brokers");
+    for (key, item) in brokers.iter().flat_map(|brokers| brokers.entries("brokers")) {
+        let id = number(key, &item, 0..=32_767);
+        let mut config = common.clone();
+        let mut connect = zookeeper.servers.iter().map(|server| server.sid).collect();
+        let host = host_entry(&item, topology, |fields| {
+            if let Some(options) = fields.optional("options") {
+                apply_broker(&options, &mut config, None);
+                if common.validate().is_ok() {
+                    check_options(&options, &config);
+                }
+                if config.inter_broker_protocol_version != common.inter_broker_protocol_version {
+                    check_protocol(&options, &config, &kafka);
+                }
+            }
+            if !is_kraft && let Some(list) = fields.optional("zookeeper.connect") {
+                connect = read_connect(&list, zookeeper);
+            }
+        });
+        if let (Some(id), Some(host)) = (id, host) {
+            config.broker_id = id;
+            let mut controllers = kafka.quorum.iter().flat_map(|quorum| &quorum.controllers);
+            if let Some(other) = controllers.find(|controller| controller.id.0 == id && controller.host != host) {
+                let place = topology.host_name(other.host);
+                item.error(format!("node {id} is a controller on `{place}`; to be a broker too, it has to run there"));
+            }
+            kafka.brokers.push(Broker { id: BrokerId(id), host, zookeeper_connect: connect, config });
+        }
+    }
+    if let Some(brokers) = brokers.filter(|_| kafka.brokers.is_empty()) {
+        brokers.error("a cluster needs at least one broker");
+    }
+    kafka.brokers.sort_by_key(|broker| broker.id);
+    if is_kraft {
+        read_controller_options(&mut fields, &mut kafka, common);
+    }
+    fields.finish();
+    kafka
+}
+
+/// Gives the controllers `options`, or those of the first node with both roles, and `controller_options` on top.
+fn read_controller_options(fields: &mut Fields<'_>, kafka: &mut Kafka, common: BrokerConfig) {
+    let item = fields.optional(CONTROLLER_OPTIONS);
+    let Some(quorum) = &kafka.quorum else { return };
+    let node = |config: &BrokerConfig| NodeOptions { broker: config.clone(), quorum: quorum.config.clone() };
+    let combined = kafka.brokers.iter().find(|broker| quorum.controllers.iter().any(|it| it.id == broker.id));
+    let inherited = node(combined.map_or(&common, |broker| &broker.config));
+    let mut controllers = inherited.clone();
+    if let Some(item) = item {
+        apply_broker(&item, &mut controllers.broker, Some(&mut controllers.quorum));
+    }
+    let (release, common) = (kafka.kraft_release(), node(&common));
+    let defaults = NodeOptions { broker: kafka.broker_defaults(), quorum: QuorumConfig::default() };
+    let mut misplaced: Vec<Misplaced> = Misplaced::find(release, false, [&controllers, &inherited, &common]).collect();
+    // A default on the controllers stands for a line that their files lack.
+    misplaced.retain(|it| defaults.get(&it.option).as_ref() != Some(&it.value));
+    for broker in kafka.brokers.iter().map(|broker| node(&broker.config)) {
+        // A broker that sets an option back to its default differs from `common` only.
+        for baseline in [&defaults, &common] {
+            misplaced.extend(Misplaced::find(release, true, [&broker, baseline, &controllers]));
+        }
+    }
+    kafka.configure_controllers(&controllers);
+    if let Some(quorum) = &mut kafka.quorum {
+        quorum.misplaced = Misplaced::one_each(misplaced);
+    }
+}
+
+/// `controllers:`.
+fn read_controllers(item: &Item<'_>, topology: &Topology) -> Vec<Controller> {
+    let mut controllers = Vec::new();
+    for (key, item) in item.entries("controllers") {
+        let id = number(key, &item, 0..=32_767).map(BrokerId);
+        if let (Some(id), Some(host)) = (id, host_entry(&item, topology, |_| {})) {
+            controllers.push(Controller { id, host });
+        }
+    }
+    if controllers.is_empty() && item.report.is_clean() {
+        item.error("a cluster in KRaft mode needs at least one controller");
+    }
+    controllers.sort_by_key(|controller| controller.id);
+    controllers
+}
+
+/// `initial_controllers:`.
+fn read_initial(item: &Item<'_>, controllers: &[Controller], release: Option<KraftRelease>) -> Vec<BrokerId> {
+    if let Some(release) = release.filter(|release| !release.changes_voters()) {
+        item.error(format!("the voters of Kafka {release} never change: leave `{INITIAL}` out, or take 3.9 or later"));
+    }
+    read_nodes(item, controllers, "somebody has to vote: name at least one controller")
+}
+
+/// Some of the controllers. `none` is what is wrong with an empty list.
+fn read_nodes(item: &Item<'_>, controllers: &[Controller], none: &str) -> Vec<BrokerId> {
+    let mut nodes = Vec::new();
+    for entry in item.list() {
+        let Some(id) = entry.integer(0..=32_767).map(BrokerId) else { continue };
+        if nodes.contains(&id) {
+            entry.error(format!("controller {id} is listed twice"));
+        } else if !controllers.iter().any(|controller| controller.id == id) {
+            let ids: Vec<String> = controllers.iter().map(|controller| controller.id.to_string()).collect();
+            entry.error(format!("there is no controller {id}; valid: {}", ids.join(", ")));
+        } else {
+            nodes.push(id);
+        }
+    }
+    if nodes.is_empty() && item.report.is_clean() {
+        item.error(none);
+    }
+    nodes.sort_unstable();
+    nodes
+}
+
+/// A key that is a number. `number` says so at the key.
+fn number<T>(key: &Key, item: &Item<'_>, range: std::ops::RangeInclusive<T>) -> Option<T>
+where
+    T: std::str::FromStr + PartialOrd + std::fmt::Display,
+{
+    let value = key.name.parse().ok().filter(|value| range.contains(value));
+    // `01` and `1` would be two keys for one id.
+    let value = value.filter(|_| key.name == "0" || !key.name.starts_with(['0', '+']));
+    if value.is_none() {
+        let message =
+            format!("`{}` is no id; expected a whole number from {} to {}", key.name, range.start(), range.end());
+        item.report.error(key.at, &item.path, message);
+    }
+    value
+}
+
+/// `host: NAME` among other fields, or the name alone.
+fn host_entry(item: &Item<'_>, topology: &Topology, more: impl FnOnce(&mut Fields<'_>)) -> Option<HostId> {
+    if let Value::Scalar(_) = item.node.value {
+        return host_of(item, topology);
+    }
+    let mut fields = item.fields();
+    let host = fields.required("host").and_then(|host| host_of(&host, topology));
+    more(&mut fields);
+    fields.finish();
+    host
+}
+
+/// The host that a field names.
+pub(super) fn host_of(item: &Item<'_>, topology: &Topology) -> Option<HostId> {
+    let name = item.text("the name of a host")?;
+    let host = topology.host(name);
+    if host.is_none() {
+        let hosts: Vec<&str> = topology.hosts.iter().map(|host| host.name.as_str()).collect();
+        item.error(unknown("host", name, &hosts));
+    }
+    host
+}
+
+/// Servers of the ensemble by their ids, in the order written.
+pub(super) fn read_sids(item: &Item<'_>, zookeeper: &ZooKeeper) -> Vec<Sid> {
+    let mut listed = Vec::new();
+    for entry in item.list() {
+        let Some(sid) = entry.integer(1..=255).map(Sid) else { continue };
+        if listed.contains(&sid) {
+            entry.error(format!("server {sid} is listed twice"));
+        } else if !zookeeper.servers.iter().any(|server| server.sid == sid) {
+            let sids: Vec<String> = zookeeper.servers.iter().map(|server| server.sid.to_string()).collect();
+            entry.error(format!("there is no ZooKeeper server {sid}; valid: {}", sids.join(", ")));
+        } else {
+            listed.push(sid);
+        }
+    }
+    listed
+}
+
+/// The servers of a connect string.
+pub(super) fn read_connect(item: &Item<'_>, zookeeper: &ZooKeeper) -> Vec<Sid> {
+    let connect = read_sids(item, zookeeper);
+    if connect.is_empty() && item.report.is_clean() {
+        item.error("a connect string names at least one ZooKeeper server");
+    }
+    connect
+}
+
+/// `version:`; none for [`FIXED`].
+fn read_release<R>(fields: &mut Fields<'_>, parse: impl Fn(&str) -> Result<R, String>) -> Option<R> {
+    let item = fields.optional("version")?;
+    let text = item.text("`fixed` or a release").filter(|text| *text != FIXED)?;
+    parse(text).map_err(|expected| item.error(format!("`{text}` is not valid; expected `{FIXED}`, or {expected}"))).ok()
+}
+
+/// The word for a release, or for none.
+fn version(release: Option<impl ToString>) -> String {
+    release.map_or_else(|| FIXED.to_owned(), |release| release.to_string())
+}
+
+/// Those of the release and those of `defects:`.
+fn read_defects(fields: &mut Fields<'_>, system: System, of_release: Defects) -> Defects {
+    let mut defects = of_release;
+    let mine = Defect::ALL.iter().filter(|defect| defect.facts().system == system);
+    let words: Vec<(&str, Defect)> = mine.map(|defect| (defect.word(), *defect)).collect();
+    for item in fields.optional("defects").iter().flat_map(Item::list) {
+        let Some(word) = item.text("the word for a defect") else { continue };
+        match words.iter().find(|(known, _)| *known == word) {
+            Some((_, defect)) => defects = defects.with(*defect),
+            None => {
+                let valid: Vec<&str> = words.iter().map(|(known, _)| *known).collect();
+                item.error(format!("{}; `sim defects list` names them all", unknown("defect", word, &valid)));
+            }
+        }
+    }
+    defects
+}
+
+/// Options of `server.properties`; `quorum` takes those that only KRaft mode has, which a single broker cannot set.
+fn apply_broker(item: &Item<'_>, config: &mut BrokerConfig, mut quorum: Option<&mut QuorumConfig>) {
+    let mut table: Vec<OptionInfo> =
+        BrokerConfig::table().into_iter().filter(|option| option.name != "broker.id").collect();
+    if quorum.is_some() {
+        table.extend(QuorumConfig::table());
+    }
+    apply(item, &table, |name, value| match (name, &mut quorum) {
+        ("broker.id", _) => Err(OptionError::NotModelled(name.to_owned())),
+        (_, Some(quorum)) => match quorum.set(name, value) {
+            Err(OptionError::NotModelled(_)) => config.set(name, value),
+            set => set,
+        },
+        (_, None) => config.set(name, value),
+    });
+}
+
+/// What Kafka refuses is refused here too.
+fn check_options(item: &Item<'_>, config: &BrokerConfig) {
+    if let Err((_, message)) = config.validate() {
+        item.error(message);
+    }
+}
+
+/// A release speaks no protocol that came after it, and a defect that went with the rules of its time needs them.
+fn check_protocol(item: &Item<'_>, config: &BrokerConfig, kafka: &Kafka) {
+    let Some(given) = config.inter_broker_protocol_version else { return };
+    if let Some(release) = kafka.release().filter(|release| given > release.protocol()) {
+        let newest = release.protocol();
+        item.error(format!(
+            "`inter.broker.protocol.version` is `{given}`, but Kafka {release} speaks none newer than {newest}"
+        ));
+    }
+    for defect in kafka.defects.iter() {
+        if let Some(needed) = ProtocolVersion::needed_by(defect).filter(|needed| given > *needed) {
+            item.error(format!(
+                "`inter.broker.protocol.version` `{given}` is too new for the defect `{defect}`, which needs the rules of \
+                 {needed} or older; leave the option out to get them"
+            ));
+        }
+    }
+}
+
+/// Sets the options of a map.
+pub(super) fn apply(item: &Item<'_>, table: &[OptionInfo], set: impl FnMut(&str, &str) -> Result<(), OptionError>) {
+    let names: Vec<&str> = table.iter().map(|option| option.name).collect();
+    apply_named(item, &names, set);
+}
+
+/// The same, where options are known by their names alone.
+pub(super) fn apply_named(item: &Item<'_>, names: &[&str], mut set: impl FnMut(&str, &str) -> Result<(), OptionError>) {
+    for (key, value) in item.entries("options by their real names") {
+        let Value::Scalar(text) = &value.node.value else {
+            value.error(format!("expected a single value, found {}", value.node.kind()));
+            continue;
+        };
+        match set(&key.name, text) {
+            Ok(()) => {}
+            Err(OptionError::NotModelled(name)) => {
+                item.report.error(key.at, &join(&item.path, &name), unsupported::option(&name, names));
+            }
+            Err(OptionError::Invalid { value: wrong, expected, .. }) => {
+                value.error(format!("`{wrong}` is not valid; expected {expected}"));
+            }
+        }
+    }
+}

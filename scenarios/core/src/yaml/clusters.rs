@@ -1,0 +1,78 @@
+//! `cluster:` with its `workload:` and `expect:`, or several of them under `clusters:`.
+
+use faultline_types::id::ClusterId;
+
+use super::fields::{Fields, Item};
+use super::name::is_name;
+use super::{cluster, expect, workload};
+use crate::cluster::Cluster;
+use crate::expect::Expect;
+use crate::scenario::NamedCluster;
+use crate::topology::Topology;
+use crate::workload::Workload;
+
+/// Most clusters of a scenario.
+const MAX_CLUSTERS: usize = 50;
+
+/// All clusters; at least one.
+pub(super) fn read(fields: &mut Fields<'_>, topology: &Topology) -> Vec<NamedCluster> {
+    let (cluster, several, workload) =
+        (fields.optional("cluster"), fields.optional("clusters"), fields.optional("workload"));
+    let expect = fields.optional("expect").map_or_else(Expect::default, |item| expect::read(&item, topology));
+    let Some(several) = several else {
+        let cluster = cluster.map(|item| cluster::read(&item, topology)).unwrap_or_else(|| {
+            fields.missing("cluster");
+            cluster::no_cluster()
+        });
+        let workload = workload.map(|item| workload::read(&item, topology, &cluster)).unwrap_or_else(|| {
+            fields.missing("workload");
+            workload::no_workload()
+        });
+        return vec![NamedCluster { id: ClusterId(0), name: String::new(), cluster, workload, expect }];
+    };
+    for (word, item) in [("cluster", cluster), ("workload", workload)] {
+        if let Some(item) = item {
+            item.error(format!("`{word}` stands beside `clusters`; say it of one of them"));
+        }
+    }
+    let mut clusters: Vec<NamedCluster> = Vec::new();
+    for (key, item) in several.entries("clusters") {
+        if key.name.is_empty() || key.name.len() > 32 || !is_name(&key.name) {
+            let message =
+                format!("`{}` is no name of a cluster: up to 32 lower-case letters, digits and `-`", key.name);
+            item.report.error(key.at, &item.path, message);
+        }
+        let id = ClusterId(u8::try_from(clusters.len()).unwrap_or(u8::MAX));
+        clusters.push(read_one(&item, topology, id, key.name.clone(), &expect));
+    }
+    if clusters.is_empty() || clusters.len() > MAX_CLUSTERS {
+        several.error(format!("{} clusters; expected 1 to {MAX_CLUSTERS}", clusters.len()));
+        clusters.truncate(MAX_CLUSTERS);
+    }
+    if clusters.is_empty() {
+        let (cluster, workload) = (cluster::no_cluster(), workload::no_workload());
+        clusters.push(NamedCluster { id: ClusterId(0), name: String::new(), cluster, workload, expect });
+    }
+    clusters
+}
+
+/// One of several. What is expected of all is expected of it, unless it says something of its own.
+fn read_one(item: &Item<'_>, topology: &Topology, id: ClusterId, name: String, all: &Expect) -> NamedCluster {
+    let mut fields = item.fields();
+    let cluster = cluster::read_systems(&mut fields, topology);
+    let workload = fields.required("workload");
+    let workload = workload.map_or_else(workload::no_workload, |item| workload::read(&item, topology, &cluster));
+    let expect = fields.optional("expect").map_or_else(|| all.clone(), |item| expect::read(&item, topology));
+    fields.finish();
+    NamedCluster { id, name, cluster, workload, expect }
+}
+
+/// How many processes a cluster and its clients have, the admin client aside.
+pub(super) fn processes(cluster: &Cluster, workload: &Workload) -> usize {
+    cluster.zookeeper.servers.len()
+        + cluster.kafka.quorum.as_ref().map_or(0, |quorum| quorum.controllers.len())
+        + cluster.kafka.brokers.len()
+        + workload.consumers.iter().map(|group| usize::from(group.count)).sum::<usize>()
+        + workload.sessions.iter().map(|group| usize::from(group.count)).sum::<usize>()
+        + workload.producer_count() as usize
+}

@@ -1,0 +1,167 @@
+//! `expect:`.
+
+use faultline_invariants::Law;
+use faultline_types::kafka::metrics::Metric;
+use faultline_types::time::Span;
+
+use super::fields::{Fields, Item, unknown};
+use crate::expect::{Bound, Check, Expect, Gauge, Level, Measure, Severity, Total, Unit};
+use crate::topology::Topology;
+use crate::units;
+
+pub(super) fn read(item: &Item<'_>, topology: &Topology) -> Expect {
+    let mut fields = item.fields();
+    let mut expect = Expect {
+        permitted_losses: fields.optional("permitted_losses").and_then(|losses| losses.integer(0..=u64::MAX)),
+        known_breaches: fields.optional("known_breaches").map(|item| laws(&item)).unwrap_or_default(),
+        steady_state: gauges(&mut fields, "steady_state", topology),
+        throughout: gauges(&mut fields, "throughout", topology),
+        at_end: gauges(&mut fields, "at_end", topology),
+        totals: Vec::new(),
+        checks: fields.optional("checks").map(|item| checks(&item, topology)).unwrap_or_default(),
+    };
+    for (word, total) in Total::WORDS {
+        let bound = fields.optional(word).and_then(|item| read_bound(&item, total.unit()));
+        expect.totals.extend(bound.map(|bound| (*total, bound)));
+    }
+    fields.finish();
+    expect
+}
+
+/// Every word that names an invariant. A renamed invariant has two: its label and its id.
+pub(crate) fn law_words() -> Vec<(&'static str, Law)> {
+    let mut words: Vec<_> = Law::ALL.iter().flat_map(|law| [(law.label(), *law), (law.name(), *law)]).collect();
+    words.dedup();
+    words
+}
+
+/// Each law once.
+fn laws(item: &Item<'_>) -> Vec<Law> {
+    let words = law_words();
+    let mut laws: Vec<Law> = Vec::new();
+    for item in item.list() {
+        match item.choice(&words) {
+            Some(law) if laws.contains(&law) => item.error(format!("{law} is named twice")),
+            law => laws.extend(law),
+        }
+    }
+    laws
+}
+
+fn checks(item: &Item<'_>, topology: &Topology) -> Vec<Check> {
+    item.list().iter().filter_map(|item| check(item, topology)).collect()
+}
+
+/// One measure with its bound, and when it counts.
+fn check(item: &Item<'_>, topology: &Topology) -> Option<Check> {
+    let mut fields = item.fields();
+    let name = fields.optional("name").and_then(|item| item.text("a text")).unwrap_or_default().to_owned();
+    let gauges = gauges_of(&mut fields, topology).into_iter().map(|(gauge, bound)| (Measure::Gauge(gauge), bound));
+    let mut found: Vec<(Measure, Bound)> = gauges.collect();
+    let levels = Level::WORDS.iter().map(|(word, level)| (*word, Measure::Level(*level)));
+    for (word, what) in levels.chain(Total::WORDS.iter().map(|(word, total)| (*word, Measure::Total(*total)))) {
+        let bound = fields.optional(word).and_then(|item| read_bound(&item, what.unit()));
+        found.extend(bound.map(|bound| (what, bound)));
+    }
+    let span = |fields: &mut Fields<'_>, name| fields.optional(name).and_then(|item| item.span());
+    let (at, from, until) = (span(&mut fields, "at"), span(&mut fields, "from"), span(&mut fields, "until"));
+    let (over, patience) = (span(&mut fields, "over"), span(&mut fields, "for"));
+    let severity = fields.optional("severity").and_then(|item| item.choice(Severity::WORDS)).unwrap_or_default();
+    let [(what, bound)] = found[..] else {
+        fields.finish();
+        item.error(format!(
+            "a check has one measure, such as `availability: \">= 99.9%\"`, and {} stand here",
+            found.len()
+        ));
+        return None;
+    };
+    fields.finish();
+    if matches!(what, Measure::Total(_)) && [at, from, until, over, patience].iter().any(Option::is_some) {
+        item.error(format!(
+            "`{}` is one value for the whole run: it has no `at`, `from`, `until`, `over` and `for`",
+            what.word()
+        ));
+    }
+    if over.is_some() && !matches!(what, Measure::Level(_)) {
+        let levels: Vec<&str> = Level::WORDS.iter().map(|(word, _)| *word).collect();
+        item.error(format!("`over` belongs to {}", levels.join(", ")));
+    }
+    if over.is_some_and(|over| over < Span::from_secs(1)) {
+        item.error("`over` must be 1s or longer");
+    }
+    if at.is_some() && from.or(until).is_some() {
+        item.error("`at` is a moment of its own: leave out `from` and `until`");
+    }
+    let from = at.or(from).unwrap_or_default();
+    if until.is_some_and(|until| until < from) {
+        item.error("`until` comes before `from`");
+    }
+    Some(Check {
+        name,
+        from,
+        until: at.or(until),
+        over: over.unwrap_or(Check::OVER),
+        patience: patience.unwrap_or_default(),
+        severity,
+        ..Check::new(what, bound)
+    })
+}
+
+fn gauges(fields: &mut Fields<'_>, name: &'static str, topology: &Topology) -> Vec<(Gauge, Bound)> {
+    let Some(item) = fields.optional(name) else { return Vec::new() };
+    let mut fields = item.fields();
+    let bounds = gauges_of(&mut fields, topology);
+    fields.finish();
+    bounds
+}
+
+fn gauges_of(fields: &mut Fields<'_>, topology: &Topology) -> Vec<(Gauge, Bound)> {
+    let mut read = |word, gauge: Gauge| fields.optional(word).and_then(|item| read_bound(&item, gauge.unit()));
+    let mut bounds: Vec<_> =
+        Gauge::WORDS.iter().filter_map(|(word, gauge)| Some((*gauge, read(word, *gauge)?))).collect();
+    if let Some(item) = fields.optional("controllers_seen_from") {
+        let sites: Vec<_> =
+            topology.site_ids().map(|id| (topology.site_name(id), Gauge::ControllersSeenFrom(id))).collect();
+        read_each(&item, "sites", "site", &sites, &mut bounds);
+    }
+    if let Some(item) = fields.optional("metrics") {
+        let metrics: Vec<_> = Metric::WORDS.iter().map(|(word, metric)| (*word, Gauge::Metric(*metric))).collect();
+        read_each(&item, "metrics", "metric", &metrics, &mut bounds);
+    }
+    bounds
+}
+
+/// A map from some words to bounds.
+fn read_each(item: &Item<'_>, of: &str, what: &str, words: &[(&str, Gauge)], into: &mut Vec<(Gauge, Bound)>) {
+    for (key, item) in item.entries(of) {
+        match words.iter().find(|(word, _)| *word == key.name) {
+            Some((_, gauge)) => into.extend(read_bound(&item, gauge.unit()).map(|bound| (*gauge, bound))),
+            None => item.error(unknown(what, &key.name, &words.iter().map(|(word, _)| *word).collect::<Vec<_>>())),
+        }
+    }
+}
+
+/// `3`, `<= 3`, `>= 3`, `1..3`.
+fn read_bound(item: &Item<'_>, unit: Unit) -> Option<Bound> {
+    let values = match unit {
+        Unit::Count => "whole numbers",
+        Unit::Span => "lengths of time with units",
+        Unit::Share => "shares with the sign %",
+    };
+    let value = |text: &str| match unit {
+        Unit::Count => text.trim().parse().ok(),
+        Unit::Span => units::parse_span(text.trim()).map(|span| span.as_ns()),
+        Unit::Share => units::parse_share(text.trim()).map(|share| share.ppm().into()),
+    };
+    item.parsed(&format!("a bound `X`, `<= X`, `>= X` or `X..Y` with {values}"), |text| {
+        if let Some(most) = text.strip_prefix("<=") {
+            Some(Bound { min: 0, max: value(most)? })
+        } else if let Some(least) = text.strip_prefix(">=") {
+            Some(Bound { min: value(least)?, max: u64::MAX })
+        } else if let Some((low, high)) = text.split_once("..") {
+            Some(Bound { min: value(low)?, max: value(high)? }).filter(|bound| bound.min <= bound.max)
+        } else {
+            value(text).map(Bound::exactly)
+        }
+    })
+}

@@ -1,0 +1,103 @@
+//! Scenario files. `node` turns text into a tree with positions, `fields` reads trees and collects errors, the other
+//! modules read one part of a scenario each, `write` prints it.
+//!
+//! [`read`] is for other files that people write by hand: their errors are as good.
+
+pub mod base;
+mod cluster;
+mod clusters;
+mod expect;
+mod faults;
+mod fields;
+mod mirrors;
+pub mod name;
+pub mod node;
+mod root;
+mod topology;
+mod unsupported;
+mod workload;
+mod write;
+
+use std::fmt;
+
+use crate::scenario::Scenario;
+use crate::schedule::Planned;
+
+pub(crate) use expect::law_words;
+pub(crate) use faults::Given;
+pub use fields::{Fields, Item, unknown};
+pub use node::{Key, Node, Position, Value};
+pub(crate) use root::parse;
+pub use write::scalar;
+pub(crate) use write::{faults as written, write};
+
+/// Reads one entry of `schedule.faults` for a scenario that is there already. Of an error only field and message mean something.
+pub(crate) fn read_fault(scenario: &Scenario, text: &str) -> Result<Vec<Planned>, Vec<ScenarioError>> {
+    read("fault", "fault", text, |item| faults::Targets::new(scenario).fault(item))
+}
+
+/// Reads a file that holds one `what`, such as `scenario`. `item` reads the whole of it and reports what is wrong.
+///
+/// # Errors
+/// Everything that was reported, in the order of the lines.
+pub fn read<T>(
+    what: &str,
+    file_name: &str,
+    text: &str,
+    item: impl FnOnce(&Item<'_>) -> T,
+) -> Result<T, Vec<ScenarioError>> {
+    read_tree(file_name, node::read(text, what), item)
+}
+
+fn read_tree<T>(
+    file_name: &str,
+    tree: Result<Node, node::SyntaxError>,
+    item: impl FnOnce(&Item<'_>) -> T,
+) -> Result<T, Vec<ScenarioError>> {
+    let report = fields::Report::new(file_name);
+    let root = match tree {
+        Ok(root) => root,
+        Err((at, message)) => {
+            report.error(at, "", message);
+            return Err(report.into_errors());
+        }
+    };
+    let value = item(&Item { node: &root, path: String::new(), report: &report });
+    if report.is_clean() { Ok(value) } else { Err(report.into_errors()) }
+}
+
+/// One thing that is wrong with a scenario file.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct ScenarioError {
+    /// The file, as it was named.
+    pub file: String,
+    /// Line, from 1.
+    pub line: usize,
+    /// Column, from 1.
+    pub column: usize,
+    /// The field, such as `topology.hosts.zk1.site`; empty for the file as a whole.
+    pub field: String,
+    /// What is wrong, what would be valid, and the nearest valid word.
+    pub message: String,
+}
+
+impl fmt::Display for ScenarioError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}:{}: ", self.file, self.line, self.column)?;
+        if !self.field.is_empty() {
+            write!(f, "{}: ", self.field)?;
+        }
+        f.write_str(&self.message)
+    }
+}
+
+impl std::error::Error for ScenarioError {}
+
+#[cfg(test)]
+mod fault_tests;
+#[cfg(test)]
+mod release_tests;
+#[cfg(test)]
+mod tests;
+#[cfg(test)]
+mod unsupported_tests;

@@ -1,0 +1,385 @@
+//! ChaosBlade: command lines, and the same in YAML.
+
+mod known;
+
+use std::collections::BTreeMap;
+
+use faultline_scenario::fault::{DnsAnswer, Fault, Mode, Ports, Route};
+use faultline_scenario::nearest::hint;
+use faultline_scenario::netem::{Correlated, Loss, Netem};
+use faultline_scenario::units::Share;
+use faultline_types::id::HostId;
+use faultline_types::time::Span;
+
+use self::known::{ACTIONS, COMMON, SHAPING};
+use super::called::is_kafkas;
+use super::deed::{Deed, MEMORY};
+use super::document::{self, Source, items, list};
+use super::netem::unknown;
+use super::step::{Experiment, Hit, NO_HOST, NO_PROCESS, Pick, Severity, Verdict, Whom};
+use super::units::{milliseconds, percent, seconds};
+use super::{Given, Problem, ports};
+
+/// Flags with their values; those without one have an empty value.
+pub(super) type Flags = BTreeMap<String, String>;
+
+/// `--name value`, `--name=value` and `--name` as flags; the other words.
+pub(super) fn flags(words: &[String]) -> (Flags, Vec<&str>) {
+    let (mut flags, mut operands) = (Flags::new(), Vec::new());
+    let mut words = words.iter().take_while(|word| *word != ">").peekable();
+    while let Some(word) = words.next() {
+        let Some(name) = word.strip_prefix('-').filter(|name| !name.is_empty()) else {
+            operands.push(word.as_str());
+            continue;
+        };
+        let name = name.trim_start_matches('-');
+        let (name, value) = match name.split_once('=') {
+            Some((name, value)) => (name, value.to_owned()),
+            None => (name, words.next_if(|next| is_value(next)).cloned().unwrap_or_default()),
+        };
+        flags.insert(name.to_owned(), value);
+    }
+    (flags, operands)
+}
+
+/// Whether a word is no flag: a negative number is none.
+fn is_value(word: &str) -> bool {
+    word.strip_prefix('-').is_none_or(|rest| rest.starts_with(|c: char| c.is_ascii_digit()))
+}
+
+/// What `blade create` does with these words behind it, on the machine `here`.
+///
+/// # Errors
+/// What the tool refuses, or what is not modelled; how bad that is.
+pub(super) fn create(words: &[String], here: &str) -> Result<Deed, (Severity, String)> {
+    let (flags, operands) = flags(words);
+    let mut operands = operands.into_iter();
+    let mut target = operands.next().unwrap_or_default();
+    if matches!(target, "docker" | "cri") {
+        target = operands.next().unwrap_or_default();
+    }
+    if target == "k8s" {
+        target = operands.next().unwrap_or_default();
+    }
+    let whom = whom(&flags, here);
+    // `pod-network`, `node-cpu`, `container-process`
+    let target = ["pod-", "node-", "container-"].iter().find_map(|scope| target.strip_prefix(scope)).unwrap_or(target);
+    let action = operands.next().unwrap_or(if target == "mem" || target == "cpu" { "load" } else { "" });
+    deed(target, action, &flags, whom)
+}
+
+fn whom(flags: &Flags, here: &str) -> Whom {
+    let get = |names: &[&str]| names.iter().find_map(|name| flags.get(*name)).filter(|value| !value.is_empty());
+    let names: Vec<String> = match get(&["names", "container-name", "container-names", "container-id", "ssh-host"]) {
+        Some(names) => names.split(',').map(str::to_owned).collect(),
+        None => get(&["labels"]).cloned().into_iter().collect(),
+    };
+    let number = |name| flags.get(name).and_then(|value| value.parse().ok());
+    // The operator takes the pods as they are listed, unless it is told to draw.
+    let is_drawn = flags.get("random").is_some_and(|value| value != "false");
+    let pick = match (number("evict-count"), number("evict-percent")) {
+        (Some(count), _) if is_drawn => Pick::Some(count),
+        (None, Some(percent)) if is_drawn => Pick::Percent(percent),
+        (Some(count), _) => Pick::First(count),
+        (None, Some(percent)) => Pick::FirstPercent(percent),
+        (None, None) => Pick::All,
+    };
+    let names = if names.is_empty() { vec![here.to_owned()] } else { names };
+    Whom { names, program: None, pick }
+}
+
+fn deed(target: &str, action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (Severity, String)> {
+    let wrong = |text: String| Err((Severity::Error, text));
+    let Some((_, _, own, shapes)) = ACTIONS.iter().find(|(t, a, ..)| *t == target && *a == action) else {
+        let of_target: Vec<&str> = ACTIONS.iter().filter(|(t, ..)| *t == target).map(|(_, a, ..)| *a).collect();
+        if target == "process" && action == "delay" {
+            return wrong("ChaosBlade has no `process delay`; the nearest is `blade create strace delay --pid PID --syscall-name read --time 100ms`".to_owned());
+        }
+        return wrong(match of_target.is_empty() {
+            true => format!("ChaosBlade has no target `{target}`{}", hint(target, ACTIONS.iter().map(|(t, ..)| *t))),
+            false => format!(
+                "`{target}` has no action `{action}`{}; expected one of {}",
+                hint(action, of_target.iter().copied()),
+                of_target.join(", ")
+            ),
+        });
+    };
+    let shaping = if *shapes { SHAPING } else { &[] };
+    let known = || own.iter().chain(shaping).copied();
+    let is_known = |flag: &&String| known().chain(COMMON.iter().copied()).any(|known| known == flag.as_str());
+    let unknown = flags.keys().filter(|flag| !is_known(flag)).map(|flag| {
+        let meant = match (action, flag.as_str()) {
+            ("drop", "remote-ip") => "; it is called `--destination-ip`".to_owned(),
+            ("drop", "remote-port") => "; it is called `--destination-port`".to_owned(),
+            ("drop", "local-port") => "; it is called `--source-port`".to_owned(),
+            ("drop", "interface") => "; it drops on all interfaces".to_owned(),
+            _ => hint(flag, known()),
+        };
+        format!("`--{flag}`{meant}")
+    });
+    let unknown: Vec<String> = unknown.collect();
+    if !unknown.is_empty() {
+        return wrong(format!("`blade create {target} {action}` has no flag {}", unknown.join(", and no ")));
+    }
+    flags.get("timeout").map_or(Ok(()), |text| super::netem::unknown(text)).map_err(|text| (Severity::Notice, text))?;
+    let length = match flags.get("timeout") {
+        Some(text) => match seconds(text) {
+            Some(length) => Some(length),
+            None => return wrong(format!("`--timeout {text}`: expected seconds, or such as 5m")),
+        },
+        None => None,
+    };
+    let done = match target {
+        "network" => network(action, flags, whom),
+        "process" => process(action, flags, whom),
+        "systemd" => {
+            let fault = Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(90) };
+            Ok(Deed::one(fault, Whom { program: flags.get("service").cloned(), ..whom }))
+        }
+        "pod" if action == "delete" => Ok(Deed::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO)),
+        "pod" if action == "fail" => Ok(Deed::one(Fault::Kill { process: NO_PROCESS }, whom)),
+        "container" => Ok(Deed::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO)),
+        _ => machine(target, action, flags, whom),
+    };
+    let deed = done?;
+    Ok(Deed { length: deed.length.or(length), ..deed })
+}
+
+fn needed<'a>(flags: &'a Flags, name: &str) -> Result<&'a str, (Severity, String)> {
+    let value = flags.get(name).map(String::as_str).unwrap_or_default();
+    unknown(value).map_err(|text| (Severity::Notice, text))?;
+    if value.is_empty() { Err((Severity::Error, format!("`--{name}` is missing"))) } else { Ok(value) }
+}
+
+fn whole_percent(flags: &Flags, name: &str) -> Result<Share, (Severity, String)> {
+    let text = needed(flags, name)?;
+    let valid = text.bytes().all(|b| b.is_ascii_digit());
+    percent(text)
+        .filter(|_| valid)
+        .ok_or_else(|| (Severity::Error, format!("`--{name} {text}`: expected whole percent from 0 to 100")))
+}
+
+fn whole_ms(flags: &Flags, name: &str) -> Result<Span, (Severity, String)> {
+    let text = needed(flags, name)?;
+    milliseconds(text)
+        .ok_or_else(|| (Severity::Error, format!("`--{name} {text}`: expected whole milliseconds, without a unit")))
+}
+
+fn network(action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (Severity, String)> {
+    let get = |name: &str| flags.get(name).map(String::as_str).filter(|value| !value.is_empty());
+    let peers = |name: &str| -> Vec<String> {
+        get(name).into_iter().flat_map(|text| text.split(',')).map(str::to_owned).collect()
+    };
+    let mut differences = Vec::new();
+    let mut port =
+        |name: &str, list: &mut Vec<faultline_types::id::Port>| match get(name).map(|text| ports::read(text, list)) {
+            Some(Ok(different)) => {
+                differences.extend(different);
+                Ok(())
+            }
+            Some(Err(text)) => Err((Severity::Notice, text)),
+            None => Ok(()),
+        };
+    let mut ports = Ports::default();
+    if action == "drop" {
+        port("source-port", &mut ports.src)?;
+        port("destination-port", &mut ports.dst)?;
+        let selectors = ["source-ip", "destination-ip", "source-port", "destination-port", "string-pattern"];
+        if selectors.iter().all(|name| get(name).is_none()) {
+            return Err((Severity::Error, format!("`network drop` needs one of --{}", selectors.join(", --"))));
+        }
+        let peers = Whom { names: [peers("source-ip"), peers("destination-ip")].concat(), ..Whom::default() };
+        let route = Route { ports, both_ways: get("network-traffic").is_none(), ..Route::default() };
+        let fault = Fault::Cut { route, mode: Mode::Silent };
+        let incoming = get("network-traffic") == Some("in");
+        let deed = if incoming { Deed::on(fault, peers, whom) } else { Deed::on(fault, whom, peers) };
+        let text = "its rules stand behind those that are there: after an ACCEPT they do nothing";
+        return Ok(Deed { differences, ..deed }.remark(Severity::Notice, text));
+    }
+    if matches!(action, "dns" | "dns_down") {
+        let name = get("domain").unwrap_or_default();
+        if !is_kafkas(name) {
+            return Err((Severity::Notice, format!("nobody in a Kafka cluster asks for the name `{name}`")));
+        }
+        let answer = if action == "dns" { DnsAnswer::Stale } else { DnsAnswer::Error };
+        return Ok(Deed::on(Fault::Dns { host: NO_HOST, name: HostId(0), answer }, whom, Whom::named(name)));
+    }
+    if action == "occupy" {
+        return Err((Severity::Notice, "a port that a server listens on already cannot be taken from it".to_owned()));
+    }
+    needed(flags, "interface")?;
+    // A peer's port and one's own are alternatives.
+    port("local-port", &mut ports.src)?;
+    port("remote-port", &mut ports.dst)?;
+    let share = |flags| whole_percent(flags, "percent").map(Correlated::independent);
+    let netem = match action {
+        "delay" => {
+            let jitter = if flags.contains_key("offset") { whole_ms(flags, "offset")? } else { Span::ZERO };
+            Netem { delay: whole_ms(flags, "time")?, jitter, ..Netem::default() }
+        }
+        "loss" => Netem { loss: Loss::Random(share(flags)?), ..Netem::default() },
+        "corrupt" => Netem { corrupt: share(flags)?, ..Netem::default() },
+        "duplicate" => Netem { duplicate: share(flags)?, ..Netem::default() },
+        _ => Netem {
+            delay: if flags.contains_key("time") { whole_ms(flags, "time")? } else { Span::from_ms(10) },
+            reorder: Correlated {
+                share: whole_percent(flags, "percent")?,
+                correlation: whole_percent(flags, "correlation")?,
+            },
+            gap: get("gap").and_then(|gap| gap.parse().ok()).unwrap_or(0),
+            ..Netem::default()
+        },
+    };
+    let toward = Whom { names: peers("destination-ip"), ..Whom::default() };
+    let excludes = get("exclude-ip").or(get("exclude-port")).is_some();
+    let mut deed = Deed::on(Fault::Impair { route: Route { ports, ..Route::default() }, netem }, whom, toward);
+    deed.differences = differences;
+    if excludes {
+        let text = "with exclusions the machine's ARP goes through the fault as well: after a minute you may not reach it any more. Name those who are meant with `--destination-ip`";
+        deed = deed.remark(Severity::Warning, text).differs("everybody is hit, the excluded ones too");
+    }
+    Ok(deed)
+}
+
+fn process(action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (Severity, String)> {
+    let program = ["process", "process-cmd"].iter().find_map(|name| flags.get(*name)).cloned();
+    let by_port =
+        flags.get("local-port").map(|port| if port.starts_with("21") { "zookeeper" } else { "kafka" }.to_owned());
+    if program.is_none() && by_port.is_none() && !flags.contains_key("pid") {
+        return Err((
+            Severity::Error,
+            format!("`process {action}` needs one of --process, --process-cmd, --pid, --local-port"),
+        ));
+    }
+    let whom = Whom { program: program.or(by_port), ..whom };
+    if action == "stop" {
+        return Ok(Deed::one(Fault::Pause { process: NO_PROCESS }, whom));
+    }
+    match flags.get("signal").map_or("9", String::as_str) {
+        "9" => Ok(Deed::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO)),
+        "15" => {
+            Ok(Deed::one(Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(90) }, whom).lasting(Span::ZERO))
+        }
+        other => Err((Severity::Notice, format!("signal {other} makes no server end"))),
+    }
+}
+
+fn machine(target: &str, action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (Severity, String)> {
+    match (target, action) {
+        ("disk", "fill") => {
+            Ok(Deed::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, whom).differs("the disk is full from then on"))
+        }
+        ("cpu", _) => {
+            let fault = Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
+            Ok(Deed::one(fault, whom).differs("each input takes 1ms longer on a busy machine"))
+        }
+        ("time", _) => {
+            let text = needed(flags, "offset")?;
+            let ns = seconds(text.trim_start_matches(['-', '+'])).and_then(|span| i64::try_from(span.as_ns()).ok());
+            let ns = ns.ok_or_else(|| (Severity::Error, format!("`--offset {text}`: expected such as 5m30s")))?;
+            let by_ns = if text.starts_with('-') { -ns } else { ns };
+            Ok(Deed::one(Fault::ClockJump { host: NO_HOST, by_ns }, whom))
+        }
+        ("disk", _) => Ok(Deed::busy_disk(whom)),
+        ("mem", _) => Err((Severity::Notice, MEMORY.to_owned())),
+        ("strace", "delay") | ("pod", "IO") => {
+            let text = needed(flags, if target == "pod" { "delay" } else { "time" })?;
+            let delay = milliseconds(text).or_else(|| seconds(text));
+            let delay = delay.ok_or_else(|| (Severity::Error, format!("`{text}` is no length of time")))?;
+            let call =
+                flags.get("syscall-name").or_else(|| flags.get("method")).map(String::as_str).unwrap_or_default();
+            let only = |meant: bool| if meant { delay } else { Span::ZERO };
+            let (read, sync) = (only(!call.contains("write") && !call.contains("sync")), only(!call.contains("read")));
+            let mut deed = Deed::one(Fault::SlowDisk { host: NO_HOST, read, sync }, whom);
+            if let Some(percent) = flags.get("percent").filter(|percent| *percent != "100") {
+                deed = deed.differs(format!("all calls are late, not {percent}%"));
+            }
+            if flags.get("errno").is_some_and(|errno| !errno.is_empty()) {
+                deed = deed.differs("none of them fails: `fail-disk` is what errors come to");
+            }
+            Ok(deed)
+        }
+        _ => Err((Severity::Notice, format!("`{target} {action}` does nothing that the models know"))),
+    }
+}
+
+/// Whether a text holds objects of ChaosBlade.
+pub(super) fn is_mine(text: &str) -> bool {
+    text.contains("chaosblade.io/")
+}
+
+/// Reads a file of objects.
+pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
+    let text = document::filled(text, given);
+    let mut source = Source::new(&text);
+    let mut title = String::new();
+    for object in document::documents(&text)? {
+        let kind = object.text("kind").unwrap_or_default();
+        if kind != "ChaosBlade" {
+            source.other_kind(&object, "chaosblade.io/", kind, &["ChaosBlade"]);
+            continue;
+        }
+        title = object.get("metadata").and_then(|metadata| metadata.text("name")).unwrap_or_default().to_owned();
+        let spec = object.get("spec");
+        for experiment in items(spec.and_then(|spec| spec.get("experiments"))) {
+            source.only(experiment, &["scope", "target", "action", "desc", "matchers"], "an experiment");
+            let (scope, target) =
+                (experiment.text("scope").unwrap_or("host"), experiment.text("target").unwrap_or_default());
+            let action = experiment.text("action").unwrap_or_default();
+            let mut flags = Flags::new();
+            for matcher in items(experiment.get("matchers")) {
+                source.only(matcher, &["name", "value"], "a matcher");
+                if !matches!(
+                    matcher.get("value").map(|value| &value.value),
+                    Some(faultline_scenario::yaml::node::Value::List(_))
+                ) {
+                    source.wrong(matcher.at, "`value` must be a list of texts, such as [\"eth0\"]");
+                }
+                flags.insert(matcher.text("name").unwrap_or_default().to_owned(), list(matcher.get("value")).join(","));
+            }
+            let mut whom = whom(&flags, "");
+            whom.names.retain(|name| !name.is_empty());
+            let prefix = if scope == "node" { "node/" } else { "pod/" };
+            whom.names = whom
+                .names
+                .iter()
+                .map(|name| if name.contains('=') { name.clone() } else { format!("{prefix}{name}") })
+                .collect();
+            let words = format!("{scope} {target} {action}");
+            match deed(target, action, &flags, whom) {
+                Ok(deed) => {
+                    let until = deed.length;
+                    for effect in deed.effects {
+                        let (fault, whom, toward) = (effect.fault, effect.whom, effect.toward);
+                        source.hits.push(Hit {
+                            line: experiment.at.line,
+                            words: String::new(),
+                            at: Span::ZERO,
+                            until,
+                            fault,
+                            whom,
+                            toward,
+                        });
+                    }
+                    for remark in deed.remarks {
+                        source.remark(experiment.at, remark.severity, remark.text);
+                    }
+                    let verdict = if deed.differences.is_empty() {
+                        Verdict::Taken
+                    } else {
+                        Verdict::Differs(deed.differences.join("; "))
+                    };
+                    source.step(experiment.at, words, verdict);
+                }
+                Err((severity, text)) => {
+                    if severity > Severity::Notice {
+                        source.remark(experiment.at, severity, text.clone());
+                    }
+                    source.step(experiment.at, words, Verdict::Refused(text));
+                }
+            }
+        }
+    }
+    let Source { steps, hits, .. } = source;
+    Ok(Experiment { title, steps, hits, ..Experiment::default() }.tidy())
+}

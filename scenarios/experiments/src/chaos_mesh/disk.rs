@@ -1,0 +1,92 @@
+//! `IOChaos` and `BlockChaos`.
+
+use faultline_scenario::fault::{DiskOps, Errno, Fault};
+use faultline_scenario::units::Share;
+use faultline_scenario::yaml::node::Node;
+use faultline_types::time::Span;
+
+use super::{Refused, selector};
+use crate::deed::Deed;
+use crate::document::{Source, list};
+use crate::step::NO_HOST;
+use crate::units::{percent, seconds};
+
+pub(super) const FIELDS: &[&str] =
+    &["action", "volumePath", "path", "methods", "percent", "delay", "errno", "attr", "mistake"];
+pub(super) const BLOCK_FIELDS: &[&str] = &["action", "delay", "volumeName"];
+
+/// The operations that some calls come to; without any, all.
+fn ops(methods: &[&str]) -> DiskOps {
+    let has = |names: &[&str]| methods.iter().any(|method| names.contains(&method.to_lowercase().as_str()));
+    if methods.is_empty() {
+        return DiskOps::ALL;
+    }
+    DiskOps {
+        read: has(&["read", "lookup", "getattr", "open", "readdir", "opendir"]),
+        write: has(&["write", "create", "mknod", "mkdir", "rename", "unlink", "setattr"]),
+        sync: has(&["fsync", "flush", "release", "write"]),
+    }
+}
+
+/// Reads a spec.
+pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<Deed, Refused> {
+    let whom = selector::read(source, spec);
+    if spec.get("volumePath").is_none() {
+        source.wrong(spec.at, "`volumePath` is missing: the mount point of the volume, such as /var/lib/kafka");
+    }
+    let share = source.value(spec, "percent", "whole percent from 1 to 100", percent).unwrap_or(Share::ALL);
+    let ops = ops(&list(spec.get("methods")));
+    let does = match action {
+        "latency" => {
+            let delay = source
+                .value(spec, "delay", "a length of time, such as \"100ms\"", seconds)
+                .ok_or("`delay` is missing")?;
+            let only = |meant: bool| if meant { delay } else { Span::ZERO };
+            let (read, sync) = (only(ops.read), only(ops.sync || ops.write));
+            let does = Deed::one(Fault::SlowDisk { host: NO_HOST, read, sync }, whom);
+            if share == Share::ALL { does } else { does.differs(format!("all operations are late, not {share}")) }
+        }
+        "fault" => {
+            let number = source
+                .value(spec, "errno", "the number of an error, such as 5 for EIO", |text| text.parse::<u32>().ok());
+            let errno = match number {
+                Some(5) => Errno::Io,
+                Some(28 | 122) => Errno::NoSpace,
+                Some(30) => Errno::ReadOnly,
+                Some(other) => {
+                    return Err(format!("of errors the models know 5 (EIO), 28 (ENOSPC) and 30 (EROFS), not {other}"));
+                }
+                None => return Err("`errno` is missing".to_owned()),
+            };
+            let possible = DiskOps::of(errno);
+            let ops = DiskOps {
+                read: ops.read && possible.read,
+                write: ops.write && possible.write,
+                sync: ops.sync && possible.sync,
+            };
+            if ops.words().is_empty() {
+                return Err("none of these calls fails with this error".to_owned());
+            }
+            // A share of the writes is not told from all of them.
+            let does = Deed::one(Fault::FailDisk { host: NO_HOST, dir: None, errno, ops, share: Share::ALL }, whom);
+            if share == Share::ALL { does } else { does.differs(format!("all operations fail, not {share}")) }
+        }
+        "mistake" | "attrOverride" => return Err("the models' files hold no bytes that could be wrong".to_owned()),
+        other => {
+            let known = ["latency", "fault", "attrOverride", "mistake"];
+            let text = format!("IOChaos has no action `{other}`{}", faultline_scenario::nearest::hint(other, known));
+            source.wrong(spec.get("action").map_or(spec.at, |node| node.at), text.clone());
+            return Err(text);
+        }
+    };
+    Ok(does)
+}
+
+/// A slow volume.
+pub(super) fn block(source: &mut Source<'_>, spec: &Node) -> Result<Deed, Refused> {
+    let whom = selector::read(source, spec);
+    let delay = spec.get("delay").ok_or("`delay` is missing")?;
+    let latency =
+        source.value(delay, "latency", "a length of time, such as \"100ms\"", seconds).ok_or("`latency` is missing")?;
+    Ok(Deed::one(Fault::SlowDisk { host: NO_HOST, read: latency, sync: latency }, whom))
+}

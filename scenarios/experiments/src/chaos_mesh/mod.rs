@@ -1,0 +1,237 @@
+//! Objects of Chaos Mesh.
+//!
+//! [`object`] reads a document, [`flow`] what runs others: schedules and workflows. What each kind of chaos means stands in a file of
+//! its own: [`network`], [`pod`], [`disk`], [`physical`].
+
+mod branches;
+mod disk;
+mod flow;
+mod network;
+mod physical;
+mod pod;
+mod selector;
+
+use faultline_scenario::yaml::node::Node;
+use faultline_types::time::Span;
+
+use super::document::{self, Source};
+use super::step::{Experiment, Hit, Verdict};
+use super::timeline::Effect;
+use super::units::seconds;
+use super::{Given, Problem};
+
+/// The group and version of all objects.
+const API: &str = "chaos-mesh.org/v1alpha1";
+
+/// Whether a text holds such objects.
+pub(super) fn is_mine(text: &str) -> bool {
+    // An experiment of another tool may speak of such objects further inside.
+    let names = |line: &str| {
+        line.trim_start().trim_start_matches('"').starts_with("apiVersion") && line.contains("chaos-mesh.org/")
+    };
+    text.lines().any(|line| names(line.trim_start_matches(['{', ' ']))) && !text.contains("steady-state-hypothesis")
+}
+
+/// When something runs.
+#[derive(Clone, Copy, Default)]
+struct When {
+    at: Span,
+    /// How long, if something outside decides it: the deadline of a workflow's node.
+    length: Option<Span>,
+    /// When it ends at the latest: the deadlines of the nodes above it (`DeadlineReconciler`).
+    limit: Option<Span>,
+}
+
+impl When {
+    /// `end`, or the limit if that comes first; `None` is never.
+    fn limited(self, end: Option<Span>) -> Option<Span> {
+        end.into_iter().chain(self.limit).min()
+    }
+}
+
+/// Why nothing comes of it.
+type Refused = String;
+
+/// Reads a file.
+pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
+    let text = document::filled(text, given);
+    let mut source = Source::new(&text);
+    let mut title = String::new();
+    for document in document::documents(&text)? {
+        let name = document.get("metadata").and_then(|metadata| metadata.text("name")).unwrap_or_default();
+        if title.is_empty() {
+            name.clone_into(&mut title);
+        }
+        object(&mut source, &document);
+    }
+    let Source { steps, hits, .. } = source;
+    Ok(Experiment { title, steps, hits, ..Experiment::default() }.tidy())
+}
+
+/// Reads an object.
+pub(super) fn object(source: &mut Source<'_>, document: &Node) {
+    let version = document.text("apiVersion").unwrap_or_default();
+    let Some(kind) = document.get("kind").and_then(Node::scalar) else {
+        return source.wrong(document.at, "`kind` is missing, such as `kind: NetworkChaos`");
+    };
+    if !version.starts_with("chaos-mesh.org/") {
+        return source.step(document.at, format!("{kind} of {version}"), Verdict::Aside);
+    }
+    if version != API {
+        source.wrong(document.at, format!("`{version}` does not exist; expected `apiVersion: {API}`"));
+    }
+    source.only(document, &["apiVersion", "kind", "metadata", "spec", "status"], kind);
+    let Some(spec) = document.get("spec") else {
+        return source.wrong(document.at, "`spec` is missing");
+    };
+    if document.get("metadata").and_then(|metadata| metadata.text("name")).is_none() {
+        source.wrong(document.at, "`metadata.name` is missing: kubectl refuses the object");
+    }
+    let at = document.get("kind").map_or(document.at, |kind| kind.at);
+    match kind {
+        "Schedule" => drop(flow::schedule(source, spec, at, None)),
+        "Workflow" => flow::workflow(source, spec, Span::ZERO),
+        "StatusCheck" => source.step(at, kind, Verdict::Refused(flow::NO_HTTP.to_owned())),
+        // They say what there is, and do nothing.
+        "PhysicalMachine" | "RemoteCluster" | "PodNetworkChaos" => {
+            source.step(at, kind, Verdict::Aside);
+        }
+        kind => {
+            let run = |source: &mut Source<'_>, when| chaos(source, kind, spec, at, when);
+            // Objects of Chaos Mesh 1 say themselves when they run.
+            match spec.get("scheduler").and_then(|scheduler| scheduler.text("cron")) {
+                Some(cron) => drop(flow::rounds(source, cron, at, When::default(), false, run)),
+                None => run(source, When::default()),
+            }
+        }
+    }
+}
+
+/// The kinds of chaos, with their own fields.
+const KINDS: &[(&str, &[&str])] = &[
+    ("NetworkChaos", network::FIELDS),
+    ("PodChaos", pod::FIELDS),
+    ("StressChaos", pod::STRESS_FIELDS),
+    ("TimeChaos", pod::TIME_FIELDS),
+    ("DNSChaos", network::DNS_FIELDS),
+    ("IOChaos", disk::FIELDS),
+    ("BlockChaos", disk::BLOCK_FIELDS),
+    ("PhysicalMachineChaos", physical::FIELDS),
+    ("AWSChaos", physical::CLOUD_FIELDS),
+    ("GCPChaos", physical::CLOUD_FIELDS),
+    ("AzureChaos", physical::CLOUD_FIELDS),
+    (
+        "HTTPChaos",
+        &[
+            "target",
+            "port",
+            "path",
+            "method",
+            "code",
+            "request_headers",
+            "response_headers",
+            "abort",
+            "delay",
+            "replace",
+            "patch",
+            "tls",
+        ],
+    ),
+    (
+        "JVMChaos",
+        &[
+            "action",
+            "class",
+            "method",
+            "exception",
+            "latency",
+            "returnValue",
+            "name",
+            "pid",
+            "port",
+            "cpuCount",
+            "memType",
+            "ruleData",
+            "containerNames",
+            "database",
+            "sqlType",
+            "table",
+            "mysqlConnectorVersion",
+        ],
+    ),
+    ("KernelChaos", &["failKernRequest", "containerNames"]),
+];
+
+/// Reads the spec of a chaos.
+fn chaos(source: &mut Source<'_>, kind: &str, spec: &Node, at: faultline_scenario::yaml::node::Position, when: When) {
+    let Some((_, fields)) = KINDS.iter().find(|(name, _)| *name == kind) else {
+        let hint = faultline_scenario::nearest::hint(
+            kind,
+            KINDS.iter().map(|(name, _)| *name).chain(["Schedule", "Workflow", "StatusCheck"]),
+        );
+        source.wrong(at, format!("Chaos Mesh has no kind `{kind}`{hint}"));
+        return source.step(at, kind, Verdict::Refused(format!("there is no `{kind}`")));
+    };
+    let common = ["selector", "mode", "value", "duration", "remoteCluster", "containerNames"];
+    if let Some(scheduler) = spec.get("scheduler") {
+        let cron = scheduler.text("cron").unwrap_or("@every 10m");
+        let place = spec.entries().iter().find(|(key, _)| key.name == "scheduler").map_or(at, |(key, _)| key.at);
+        source.wrong(
+            place,
+            format!(
+                "`scheduler` is gone since Chaos Mesh 2: put the spec into an object `kind: Schedule` with `schedule: \"{cron}\"`"
+            ),
+        );
+    }
+    let known: Vec<&str> = common.iter().chain(fields.iter()).copied().chain(["scheduler"]).collect();
+    source.only(spec, &known, kind);
+    let action = spec.text("action").unwrap_or_default().to_owned();
+    let words = format!("{kind} {action}");
+    let deed = match kind {
+        "NetworkChaos" => network::read(source, spec, &action),
+        "DNSChaos" => network::dns(source, spec, &action),
+        "PodChaos" => pod::read(source, spec, &action),
+        "StressChaos" => pod::stress(source, spec),
+        "TimeChaos" => pod::time(source, spec),
+        "IOChaos" => disk::read(source, spec, &action),
+        "BlockChaos" => disk::block(source, spec),
+        "PhysicalMachineChaos" => physical::read(source, spec, &action),
+        "AWSChaos" | "GCPChaos" | "AzureChaos" => physical::cloud(spec, &action),
+        "HTTPChaos" => Err("neither Kafka nor ZooKeeper speaks HTTP to its clients".to_owned()),
+        "JVMChaos" => {
+            Err("the models run no Java: say what the exception brings about, such as `kill` or `cpu`".to_owned())
+        }
+        _ => Err("failures inside of a kernel are not modelled; `fail-disk` is what comes of most of them".to_owned()),
+    };
+    let duration = spec.get("duration").and_then(|_| {
+        source.value(spec, "duration", "a length of time, such as \"5m30s\"", |text| {
+            if text.bytes().all(|b| b.is_ascii_digit()) { None } else { seconds(text) }
+        })
+    });
+    let deed = match deed {
+        Ok(deed) => deed,
+        Err(why) => return source.step(at, words, Verdict::Refused(why)),
+    };
+    if deed.length.is_some() && duration.is_some() && when.length.is_none() {
+        let place = spec.get("duration").map_or(at, |node| node.at);
+        source.warn(place, format!("`duration` has no effect here: `{action}` happens once"));
+    }
+    if deed.length.is_none() && duration.is_none() && when.limited(when.length).is_none() {
+        source.warn(at, "without `duration` it lasts until somebody deletes the object");
+    }
+    let length = deed.length.or(when.length).or(duration);
+    for Effect { fault, whom, toward } in deed.effects {
+        let until = length.map(|length| when.at + length);
+        // What happens once cannot be taken back.
+        let until = if deed.length.is_some() { until } else { when.limited(until) };
+        source.hits.push(Hit { line: at.line, words: String::new(), at: when.at, until, fault, whom, toward });
+    }
+    let verdict = match deed.differences.is_empty() {
+        true => Verdict::Taken,
+        false => Verdict::Differs(deed.differences.join("; ")),
+    };
+    source.step(at, words, verdict);
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,208 @@
+//! Chaos on machines: `PhysicalMachineChaos`, and the machines of clouds.
+
+use faultline_scenario::fault::{Fault, Ports, Route, Unsynced};
+use faultline_scenario::netem::{Correlated, Loss, Netem};
+use faultline_scenario::units::Share;
+use faultline_scenario::yaml::node::Node;
+use faultline_types::time::Span;
+
+use super::{Refused, selector};
+use crate::deed::{Deed, MEMORY};
+use crate::document::{Source, list};
+use crate::ports;
+use crate::step::{NO_HOST, NO_PROCESS, Whom};
+use crate::units::{percent, seconds, tc_rate};
+
+pub(super) const FIELDS: &[&str] = &[
+    "action",
+    "address",
+    "uid",
+    "stress-cpu",
+    "stress-mem",
+    "disk-read-payload",
+    "disk-write-payload",
+    "disk-fill",
+    "network-corrupt",
+    "network-duplicate",
+    "network-loss",
+    "network-delay",
+    "network-partition",
+    "network-dns",
+    "network-bandwidth",
+    "network-flood",
+    "network-down",
+    "process",
+    "clock",
+    "jvm-exception",
+    "jvm-gc",
+    "jvm-latency",
+    "jvm-return",
+    "jvm-stress",
+    "jvm-rule-data",
+    "jvm-mysql",
+    "redis-expiration",
+    "redis-penetration",
+    "redis-cacheLimit",
+    "redis-restart",
+    "redis-stop",
+    "kafka-fill",
+    "kafka-flood",
+    "kafka-io",
+    "http-abort",
+    "http-delay",
+    "http-config",
+    "http-request",
+    "file-create",
+    "file-modify",
+    "file-delete",
+    "file-rename",
+    "file-append",
+    "file-replace",
+    "vm",
+    "user_defined",
+];
+pub(super) const CLOUD_FIELDS: &[&str] = &[
+    "action",
+    "secretName",
+    "awsRegion",
+    "ec2Instance",
+    "endpoint",
+    "volumeID",
+    "deviceName",
+    "project",
+    "zone",
+    "instance",
+    "deviceNames",
+    "subscriptionID",
+    "resourceGroupName",
+    "vmName",
+    "diskName",
+    "lun",
+];
+
+/// Reads a spec.
+pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<Deed, Refused> {
+    let addresses = list(spec.get("address"));
+    let whom = if addresses.is_empty() {
+        selector::read(source, spec)
+    } else {
+        let host = |address: &&str| {
+            address.split("://").last().unwrap_or(address).split(':').next().unwrap_or(address).to_owned()
+        };
+        Whom { names: addresses.iter().map(host).collect(), ..Whom::default() }
+    };
+    if !FIELDS.contains(&action) {
+        let text = format!(
+            "PhysicalMachineChaos has no action `{action}`{}",
+            faultline_scenario::nearest::hint(action, FIELDS.iter().copied())
+        );
+        source.wrong(spec.get("action").map_or(spec.at, |node| node.at), text.clone());
+        return Err(text);
+    }
+    let Some(body) = spec.get(action) else {
+        source.wrong(spec.at, format!("`action: {action}` needs an object `{action}`"));
+        return Err(format!("`{action}` is missing"));
+    };
+    if let Some(kind) = action.strip_prefix("network-") {
+        return network(source, body, kind, whom);
+    }
+    match action {
+        "stress-cpu" => {
+            let fault = Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
+            Ok(Deed::one(fault, whom).differs("each input takes 1ms longer on a busy machine"))
+        }
+        "disk-fill" | "kafka-fill" => {
+            Ok(Deed::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, whom).differs("the disk is full from then on"))
+        }
+        "process" => {
+            let program = body.text("process").map(str::to_owned);
+            let signal =
+                source.value(body, "signal", "the number of a signal", |text| text.parse::<u8>().ok()).unwrap_or(9);
+            let whom = Whom { program, ..whom };
+            let fault = match signal {
+                9 => Fault::Kill { process: NO_PROCESS },
+                19 => Fault::Pause { process: NO_PROCESS },
+                15 => Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(90) },
+                other => return Err(format!("signal {other} makes no server end")),
+            };
+            Ok(Deed::one(fault, whom))
+        }
+        "clock" => {
+            let text = body.text("time-offset").unwrap_or_default();
+            let ns = seconds(text.trim_start_matches(['-', '+'])).and_then(|span| i64::try_from(span.as_ns()).ok());
+            let ns = ns.filter(|ns| *ns != 0).ok_or("`time-offset` is missing")?;
+            let by_ns = if text.starts_with('-') { -ns } else { ns };
+            Ok(Deed::one(Fault::ClockJump { host: NO_HOST, by_ns }, whom))
+        }
+        "vm" => Ok(Deed::one(Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Torn }, whom)),
+        "stress-mem" => Err(MEMORY.to_owned()),
+        _ => Err(format!("`{action}` does nothing that the models know")),
+    }
+}
+
+fn network(source: &mut Source<'_>, body: &Node, kind: &str, whom: Whom) -> Result<Deed, Refused> {
+    let peers = [body.text("ip-address"), body.text("hostname")].into_iter().flatten().flat_map(|text| text.split(','));
+    let toward = Whom { names: peers.map(str::to_owned).collect(), ..Whom::default() };
+    let mut ports = Ports::default();
+    for (name, list) in [("egress-port", &mut ports.dst), ("source-port", &mut ports.src)] {
+        if let Some(text) = body.text(name) {
+            ports::read(text, list)?;
+        }
+    }
+    let route = Route { ports, both_ways: body.text("direction") == Some("both"), ..Route::default() };
+    let share = |source: &mut Source<'_>| Correlated {
+        share: source.value(body, "percent", "percent from 0 to 100", percent).unwrap_or_default(),
+        correlation: source.value(body, "correlation", "percent from 0 to 100", percent).unwrap_or_default(),
+    };
+    let span = |source: &mut Source<'_>, name: &str| {
+        source.value(body, name, "a length of time, such as 100ms", seconds).unwrap_or_default()
+    };
+    let netem = match kind {
+        "partition" if body.text("direction") == Some("from") => {
+            return Ok(Deed::on(Fault::cut(route), toward, whom));
+        }
+        "partition" => return Ok(Deed::on(Fault::cut(route), whom, toward)),
+        "down" => return Ok(Deed::one(Fault::LinkDown { host: NO_HOST }, whom)),
+        "delay" => Netem {
+            delay: span(source, "latency"),
+            jitter: span(source, "jitter"),
+            correlation: source.value(body, "correlation", "percent from 0 to 100", percent).unwrap_or_default(),
+            ..Netem::default()
+        },
+        "loss" => Netem { loss: Loss::Random(share(source)), ..Netem::default() },
+        "corrupt" => Netem { corrupt: share(source), ..Netem::default() },
+        "duplicate" => {
+            Netem { duplicate: Correlated { correlation: Share::NONE, ..share(source) }, ..Netem::default() }
+        }
+        "bandwidth" => {
+            let rate = source.value(body, "rate", "a rate such as 10mbps", tc_rate).ok_or("`rate` is missing")?;
+            Netem { rate: Some(rate.0), ..Netem::default() }
+        }
+        _ => return Err(format!("`network-{kind}` does nothing that the models know")),
+    };
+    if netem == Netem::default() {
+        return Err("it does nothing to packets".to_owned());
+    }
+    Ok(Deed::on(Fault::Impair { route, netem }, whom, toward))
+}
+
+/// Machines and volumes of a cloud.
+pub(super) fn cloud(spec: &Node, action: &str) -> Result<Deed, Refused> {
+    let name = ["ec2Instance", "instance", "vmName"].iter().find_map(|field| spec.text(field));
+    let whom = Whom::named(name.ok_or("the machine is missing")?);
+    match action {
+        "ec2-stop" | "node-stop" | "vm-stop" => {
+            Ok(Deed::one(Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Keep }, whom))
+        }
+        "ec2-restart" | "node-reset" | "vm-restart" => {
+            let fault = Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Keep };
+            let does = Deed::one(fault, whom).lasting(Span::from_secs(60));
+            Ok(does.differs("the machine is back after a minute"))
+        }
+        "detach-volume" | "disk-loss" | "disk-detach" => {
+            let (errno, ops) = (faultline_scenario::fault::Errno::Io, faultline_scenario::fault::DiskOps::ALL);
+            Ok(Deed::one(Fault::FailDisk { host: NO_HOST, dir: None, errno, ops, share: Share::ALL }, whom))
+        }
+        other => Err(format!("there is no action `{other}`")),
+    }
+}

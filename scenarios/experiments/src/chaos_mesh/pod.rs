@@ -1,0 +1,82 @@
+//! `PodChaos`, `StressChaos` and `TimeChaos`.
+
+use faultline_scenario::fault::Fault;
+use faultline_scenario::yaml::node::Node;
+use faultline_types::time::Span;
+
+use super::{Refused, selector};
+use crate::deed::{Deed, MEMORY};
+use crate::document::Source;
+use crate::step::{NO_HOST, NO_PROCESS};
+use crate::units::seconds;
+
+pub(super) const FIELDS: &[&str] = &["action", "gracePeriod"];
+pub(super) const STRESS_FIELDS: &[&str] = &["stressors", "stressngStressors"];
+pub(super) const TIME_FIELDS: &[&str] = &["timeOffset", "clockIds"];
+
+/// Default of `terminationGracePeriodSeconds`.
+const POD_GRACE: Span = Span::from_secs(30);
+
+/// Reads a spec.
+pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<Deed, Refused> {
+    let whom = selector::read(source, spec);
+    let grace = source.value(spec, "gracePeriod", "whole seconds", |text| text.parse().ok().map(Span::from_secs));
+    match (action, grace.unwrap_or_default()) {
+        ("pod-kill", Span::ZERO) | ("container-kill", _) => {
+            if action == "container-kill" && spec.get("containerNames").is_none() {
+                source.wrong(spec.at, "`container-kill` needs `containerNames`");
+            }
+            Ok(Deed::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO))
+        }
+        ("pod-kill", grace) => {
+            let fault = Fault::Restart { process: NO_PROCESS, grace, delay: Span::ZERO };
+            Ok(Deed::one(fault, whom).lasting(grace))
+        }
+        // Chaos Mesh replaces the image, and the kubelet stops a changed container gracefully (`computePodActions`).
+        ("pod-failure", _) => Ok(Deed::one(Fault::Stop { process: NO_PROCESS, grace: POD_GRACE }, whom)),
+        (other, _) => {
+            let known = ["pod-kill", "pod-failure", "container-kill"];
+            let text = format!(
+                "PodChaos has no action `{other}`{}; expected one of {}",
+                faultline_scenario::nearest::hint(other, known),
+                known.join(", ")
+            );
+            source.wrong(spec.get("action").map_or(spec.at, |node| node.at), text.clone());
+            Err(text)
+        }
+    }
+}
+
+/// Load: of that on memory nothing is modelled.
+pub(super) fn stress(source: &mut Source<'_>, spec: &Node) -> Result<Deed, Refused> {
+    let whom = selector::read(source, spec);
+    let stressors = spec.get("stressors");
+    source.only(
+        stressors.unwrap_or(spec),
+        &["cpu", "memory", "selector", "mode", "value", "duration", "stressngStressors", "containerNames"],
+        "`stressors`",
+    );
+    if stressors.and_then(|stressors| stressors.get("cpu")).is_none() {
+        return Err(MEMORY.to_owned());
+    }
+    let fault = Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
+    let deed = Deed::one(fault, whom).differs("each input takes 1ms longer on a busy machine");
+    let has_memory = stressors.is_some_and(|stressors| stressors.get("memory").is_some());
+    Ok(if has_memory { deed.differs("load on memory is left out") } else { deed })
+}
+
+/// A clock that is wrong.
+pub(super) fn time(source: &mut Source<'_>, spec: &Node) -> Result<Deed, Refused> {
+    let whom = selector::read(source, spec);
+    let offset = source.value(spec, "timeOffset", "a length of time with its sign, such as \"-10m\"", |text| {
+        let ns = i64::try_from(seconds(text.trim_start_matches(['-', '+']))?.as_ns()).ok()?;
+        Some(if text.starts_with('-') { -ns } else { ns })
+    });
+    let by_ns = offset.filter(|ns| *ns != 0).ok_or("`timeOffset` is missing")?;
+    let clocks = crate::document::list(spec.get("clockIds"));
+    if !clocks.is_empty() && !clocks.contains(&"CLOCK_REALTIME") {
+        return Err("the models let the wall clock jump only; `clock-drift` changes both".to_owned());
+    }
+    Ok(Deed::one(Fault::ClockJump { host: NO_HOST, by_ns }, whom)
+        .differs("the clock of the whole machine jumps, not that of one container"))
+}

@@ -1,0 +1,104 @@
+//! Whom an object hits.
+
+use faultline_scenario::nearest::nearest;
+use faultline_scenario::yaml::node::Node;
+
+use crate::document::{Source, items, list};
+use crate::step::{Pick, Whom};
+
+const FIELDS: &[&str] = &[
+    "namespaces",
+    "labelSelectors",
+    "expressionSelectors",
+    "annotationSelectors",
+    "fieldSelectors",
+    "nodes",
+    "nodeSelectors",
+    "pods",
+    "podPhaseSelectors",
+    "physicalMachines",
+];
+
+/// Most combinations of labels that `In` expressions expand to.
+const MAX_ALTERNATIVES: usize = 1_000;
+
+/// The pods that `selector`, `mode` and `value` of `node` mean.
+pub(super) fn read(source: &mut Source<'_>, node: &Node) -> Whom {
+    let pick = pick(source, node);
+    let Some(selector) = node.get("selector") else {
+        source.wrong(node.at, "`selector` is missing, as in `selector: {labelSelectors: {app: kafka}}`");
+        return Whom { pick, ..Whom::default() };
+    };
+    source.only(selector, FIELDS, "`selector`");
+    // What is misspelt is told, and meant all the same.
+    let field = |name: &str| {
+        let is_meant = |key: &str| !FIELDS.contains(&key) && nearest(key, FIELDS.iter().copied()) == Some(name);
+        let misspelt = || selector.entries().iter().find(|(key, _)| is_meant(&key.name)).map(|(_, node)| node);
+        selector.get(name).or_else(misspelt)
+    };
+    let labels = |name: &str| -> Vec<String> {
+        let entries = field(name).map(Node::entries).unwrap_or_default();
+        entries.iter().map(|(key, value)| format!("{}={}", key.name, value.scalar().unwrap_or_default())).collect()
+    };
+    let mut names: Vec<String> = Vec::new();
+    for (_, pods) in field("pods").map(Node::entries).unwrap_or_default() {
+        names.extend(list(Some(pods)).into_iter().map(|pod| format!("pod/{pod}")));
+    }
+    let pod = field("fieldSelectors").and_then(|fields| fields.text("metadata.name"));
+    names.extend(pod.map(|pod| format!("pod/{pod}")));
+    names.extend(list(field("nodes")).into_iter().map(|node| format!("node/{node}")));
+    for (_, machines) in field("physicalMachines").map(Node::entries).unwrap_or_default() {
+        names.extend(list(Some(machines)).into_iter().map(str::to_owned));
+    }
+    let all = [labels("labelSelectors"), labels("nodeSelectors"), labels("annotationSelectors")].concat();
+    let mut alternatives = vec![all];
+    for expression in items(field("expressionSelectors")) {
+        let (key, operator) =
+            (expression.text("key").unwrap_or_default(), expression.text("operator").unwrap_or_default());
+        let values = list(expression.get("values"));
+        if operator == "In" && !values.is_empty() {
+            let with = |value: &&str| {
+                let label = format!("{key}={value}");
+                alternatives.iter().map(|labels| [labels.clone(), vec![label.clone()]].concat()).collect::<Vec<_>>()
+            };
+            if values.len().saturating_mul(alternatives.len()) > MAX_ALTERNATIVES {
+                source.give_up(
+                    selector.at,
+                    format_args!("only the first {MAX_ALTERNATIVES} label combinations are used"),
+                );
+            }
+            alternatives = values.iter().flat_map(with).take(MAX_ALTERNATIVES).collect();
+        }
+    }
+    names.extend(alternatives.iter().filter(|labels| !labels.is_empty()).map(|labels| labels.join(",")));
+    if names.is_empty() && FIELDS.iter().all(|name| field(name).is_none()) {
+        source.warn(selector.at, "an empty selector means every pod of the object's namespace");
+    }
+    Whom { names, program: None, pick }
+}
+
+fn pick(source: &mut Source<'_>, node: &Node) -> Pick {
+    let modes = ["one", "all", "fixed", "fixed-percent", "random-max-percent"];
+    let Some(mode) = node.get("mode") else {
+        source.wrong(node.at, format!("`mode` is missing; expected one of {}", modes.join(", ")));
+        return Pick::All;
+    };
+    let word = mode.scalar().unwrap_or_default();
+    let number = |source: &mut Source<'_>| {
+        if node.get("value").is_none() {
+            source.wrong(mode.at, format!("`mode: {word}` needs a `value`, such as `value: \"2\"`"));
+        }
+        source.text(node, "value").and_then(|text| text.parse().ok()).unwrap_or(1)
+    };
+    match word {
+        "one" => Pick::Some(1),
+        "all" => Pick::All,
+        "fixed" => Pick::Some(number(source)),
+        "fixed-percent" | "random-max-percent" => Pick::Percent(number(source)),
+        other => {
+            let hint = faultline_scenario::nearest::hint(other, modes);
+            source.wrong(mode.at, format!("there is no `mode: {other}`{hint}; expected one of {}", modes.join(", ")));
+            Pick::All
+        }
+    }
+}

@@ -1,0 +1,218 @@
+//! Objects in YAML or JSON, with what is said about their fields.
+
+use std::borrow::Cow;
+
+use faultline_scenario::nearest::nearest;
+use faultline_scenario::yaml::node::{self, Node, Position, Value};
+
+use super::step::{Hit, Remark, Severity, Step, Verdict};
+use super::{Given, Problem};
+
+/// A file of objects, and what was found in it.
+pub(super) struct Source<'a> {
+    lines: Vec<&'a str>,
+    pub steps: Vec<Step>,
+    pub hits: Vec<Hit>,
+}
+
+/// All documents of a file.
+pub(super) fn documents(text: &str) -> Result<Vec<Node>, Problem> {
+    node::documents(text).map_err(|(at, text)| Problem { line: at.line, text })
+}
+
+/// The text as its author means it: without the fence that a file brings along which was copied from a page of Markdown, and without
+/// the comments that some put in front of JSON. Lines stay where they are.
+pub fn as_meant(text: &str) -> Cow<'_, str> {
+    let first = text.trim_start();
+    let is_commented = first.starts_with("//") && text.lines().any(|line| line.starts_with(['{', '[']));
+    if !first.starts_with("```") && !is_commented {
+        return with_whole_characters(text);
+    }
+    let mut fences = 0;
+    let mut begun = false;
+    let kept = text.lines().map(|line| {
+        fences += usize::from(line.starts_with("```"));
+        begun |= !line.trim().is_empty() && !line.starts_with(['`', '/']);
+        let is_content = fences < 2 && !line.starts_with("```") && (begun || !line.starts_with("//"));
+        if is_content { line } else { "" }
+    });
+    let kept = kept.collect::<Vec<_>>().join("\n");
+    Cow::Owned(with_whole_characters(&kept).into_owned())
+}
+
+/// The text as YAML reads it: JSON writes a character beyond U+FFFF as two escapes, of which YAML takes none.
+fn with_whole_characters(text: &str) -> Cow<'_, str> {
+    let is_json = text.trim_start().starts_with(['{', '[']);
+    if !is_json || !(text.contains("\\ud") || text.contains("\\uD")) {
+        return Cow::Borrowed(text);
+    }
+    let escape = |text: &str| u16::from_str_radix(text.strip_prefix("\\u")?.get(..4)?, 16).ok();
+    let (mut whole, mut rest) = (String::with_capacity(text.len()), text);
+    while let Some(at) = rest.find('\\') {
+        let pair = escape(&rest[at..]).zip(rest.get(at + 6..).and_then(escape));
+        let character = pair.and_then(|(high, low)| char::decode_utf16([high, low]).next()?.ok());
+        let character = character.filter(|c| u32::from(*c) > 0xffff);
+        whole.push_str(&rest[..at]);
+        // An escaped backslash begins no other escape.
+        let length = if character.is_some() { 12 } else { 1 + rest[at + 1..].chars().next().map_or(0, char::len_utf8) };
+        match character {
+            Some(character) => whole.push(character),
+            None => whole.push_str(&rest[at..at + length]),
+        }
+        rest = &rest[at + length..];
+    }
+    whole.push_str(rest);
+    Cow::Owned(whole)
+}
+
+#[test]
+fn what_copying_leaves_behind_is_no_part_of_a_file() {
+    assert_eq!(as_meant("```yaml\na: 1\n```\nmore"), "\na: 1\n\n");
+    assert_eq!(as_meant("// today\n[1]\n// end"), "\n[1]\n// end");
+    assert_eq!(as_meant("a: 1\n```\n"), "a: 1\n```\n");
+}
+
+#[test]
+fn pairs_of_escapes_are_one_character() {
+    let text = r#"{"a": "\ud83d\udc69 \u00fc \\ud83d\udc69 \n"}"#;
+    assert_eq!(with_whole_characters(text), "{\"a\": \"\u{1f469} \\u00fc \\\\ud83d\\udc69 \\n\"}");
+    assert_eq!(with_whole_characters("echo '\\ud83d\\udc69'"), "echo '\\ud83d\\udc69'");
+}
+
+/// The text with the values that templates ask for: `{{ .Values.latency }}`, by its last word.
+pub(super) fn filled(text: &str, given: &Given) -> String {
+    if !text.contains("{{") {
+        return text.to_owned();
+    }
+    let mut filled = String::with_capacity(text.len());
+    let mut rest = text;
+    while let Some((before, behind)) = rest.split_once("{{") {
+        let Some((inner, after)) = behind.split_once("}}") else { break };
+        let name = inner.trim().trim_matches('-').trim();
+        let last = name.split('|').next().unwrap_or_default().trim().rsplit('.').next().unwrap_or_default();
+        filled.push_str(before);
+        match given.values.get(name).or_else(|| given.values.get(last)) {
+            Some(value) => filled.push_str(value),
+            None => filled.push_str(&format!("${last}")),
+        }
+        rest = after;
+    }
+    filled.push_str(rest);
+    filled
+}
+
+impl<'a> Source<'a> {
+    pub(super) fn new(text: &'a str) -> Self {
+        Self { lines: text.lines().collect(), steps: Vec::new(), hits: Vec::new() }
+    }
+
+    /// Whether a value stands in quotes: a number that does not is no text for a strict reader.
+    pub(super) fn is_quoted(&self, at: Position) -> bool {
+        let line = self.lines.get(at.line.saturating_sub(1));
+        line.and_then(|line| line.chars().nth(at.column.saturating_sub(1))).is_some_and(|c| "\"'|>".contains(c))
+    }
+
+    /// Says something about a line.
+    pub(super) fn remark(&mut self, at: Position, severity: Severity, text: impl Into<String>) {
+        let remark = Remark { severity, text: text.into() };
+        let words = super::shortened(self.lines.get(at.line.saturating_sub(1)).copied().unwrap_or_default());
+        self.steps.push(Step { line: at.line, words, verdict: Verdict::Aside, remarks: vec![remark] });
+    }
+
+    pub(super) fn wrong(&mut self, at: Position, text: impl Into<String>) {
+        self.remark(at, Severity::Error, text);
+    }
+
+    /// Reports a limit that leaves the experiment incomplete.
+    pub(super) fn give_up(&mut self, at: Position, what: impl std::fmt::Display) {
+        self.wrong(at, faultline_scenario::limits::reached(what));
+    }
+
+    pub(super) fn warn(&mut self, at: Position, text: impl Into<String>) {
+        self.remark(at, Severity::Warning, text);
+    }
+
+    /// Notes what became of an object.
+    pub(super) fn step(&mut self, at: Position, words: impl Into<String>, verdict: Verdict) {
+        let words = super::shortened(&words.into());
+        // What it does was noted just before.
+        self.hits.iter_mut().rev().take_while(|hit| hit.words.is_empty()).for_each(|hit| hit.words.clone_from(&words));
+        self.steps.push(Step { line: at.line, words, verdict, remarks: Vec::new() });
+    }
+
+    /// An object that does nothing to a cluster, or that of a tool's own `group` in which there is no such kind.
+    pub(super) fn other_kind(&mut self, object: &Node, group: &str, kind: &str, known: &[&str]) {
+        let at = object.get("kind").map_or(object.at, |kind| kind.at);
+        if object.text("apiVersion").is_some_and(|version| version.starts_with(group)) && !known.contains(&kind) {
+            let hint = faultline_scenario::nearest::hint(kind, known.iter().copied());
+            self.wrong(at, format!("there is no `kind: {kind}`{hint}; expected one of {}", known.join(", ")));
+        }
+        self.step(at, kind, Verdict::Aside);
+    }
+
+    /// Says which fields do not exist, and which ones were meant.
+    pub(super) fn only(&mut self, node: &Node, known: &[&str], what: &str) {
+        for (key, _) in node.entries() {
+            if known.contains(&key.name.as_str()) {
+                continue;
+            }
+            let hint = nearest(&key.name, known.iter().copied());
+            let hint = hint.map(|near| format!("; did you mean `{near}`?")).unwrap_or_default();
+            self.wrong(key.at, format!("{what} has no field `{}`{hint}", key.name));
+        }
+    }
+
+    /// A text. A number without quotes is told: the API server refuses it.
+    pub(super) fn text<'n>(&mut self, node: &'n Node, name: &str) -> Option<&'n str> {
+        let value = node.get(name)?;
+        let Some(text) = value.scalar().filter(|text| !text.is_empty()) else {
+            self.wrong(value.at, format!("`{name}`: expected a text, found {}", value.kind()));
+            return None;
+        };
+        let is_number = super::units::is_number(text) || matches!(text, "true" | "false");
+        if is_number && !self.is_quoted(value.at) {
+            self.wrong(value.at, format!("`{name}` must be a text: write `{name}: \"{text}\"`"));
+        }
+        Some(text)
+    }
+
+    /// A value that `read` understands; what would be valid otherwise is told.
+    pub(super) fn value<T>(
+        &mut self,
+        node: &Node,
+        name: &str,
+        expected: &str,
+        read: impl Fn(&str) -> Option<T>,
+    ) -> Option<T> {
+        let value = node.get(name)?;
+        let found = value.scalar().and_then(&read);
+        if found.is_none() {
+            let text = match value.scalar() {
+                Some(text) if text.contains('$') => {
+                    format!(
+                        "`{name}`: nothing says what `{text}` is; give it with `--set {}=VALUE`",
+                        super::netem::variable(text)
+                    )
+                }
+                Some(text) => format!("`{name}: {text}` is not valid; expected {expected}"),
+                None => format!("`{name}`: expected {expected}, found {}", value.kind()),
+            };
+            self.wrong(value.at, text);
+        }
+        found
+    }
+}
+
+/// The single values of a list; of a single value, that one.
+pub(super) fn list(node: Option<&Node>) -> Vec<&str> {
+    match node.map(|node| &node.value) {
+        Some(Value::List(nodes)) => nodes.iter().filter_map(Node::scalar).collect(),
+        Some(Value::Scalar(text)) if !text.is_empty() => vec![text],
+        _ => Vec::new(),
+    }
+}
+
+/// The items of a list.
+pub(super) fn items(node: Option<&Node>) -> &[Node] {
+    node.map_or(&[], Node::items)
+}

@@ -1,0 +1,146 @@
+//! Thresholds of other tools as expectations of a run.
+
+use faultline_scenario::expect::{Bound, Check, Gauge, Level, Measure, Severity, Total, Unit};
+use faultline_scenario::units::Share;
+use faultline_types::kafka::metrics::Metric;
+use faultline_types::time::Span;
+
+use super::units::{percent, seconds};
+
+/// What an experiment expects, and where it says so.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Wish {
+    /// The line that says it.
+    pub line: usize,
+    /// What.
+    pub what: Wished,
+}
+
+/// An expectation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Wished {
+    /// Something that is measured.
+    Check(Check),
+    /// No acknowledged record is lost, whatever the settings promise.
+    NoLoss,
+}
+
+/// How long a client writes until a probe knows whether it is served.
+const PROBE: Span = Span::from_secs(5);
+/// The share of records that a client who is served gets through.
+const SERVED: Share = Share::from_ppm(990_000);
+
+/// Words of metrics, and what the simulation measures for them. The first that fits counts.
+const METRICS: &[(&[&str], Measure)] = &[
+    (&["p99"], Measure::Level(Level::LatencyP99)),
+    (&["p50", "median"], Measure::Level(Level::LatencyP50)),
+    (&["p95", "latency", "response_time"], Measure::Level(Level::LatencyP95)),
+    (&["election", "failover"], Measure::Total(Total::FailoverTime)),
+    (&["detection_time", "detect_time", "time_to_detect"], Measure::Total(Total::DetectTime)),
+    (&["recover", "mttr", "rto"], Measure::Total(Total::Recovery)),
+    (&["interruption", "outage", "downtime", "unavailab"], Measure::Total(Total::Unavailability)),
+    (&["lag"], Measure::Total(Total::ReplicationLag)),
+    (&["success_rate", "success-rate", "availability", "submission"], Measure::Level(Level::Availability)),
+];
+
+/// Words for data that must not be lost.
+const LOSSES: &[&str] = &["consisten", "data_loss", "lost_records", "message_loss"];
+
+/// The expectation behind `< 30s`, `> 99.9%` or `>= 0.99`.
+///
+/// # Errors
+/// Nothing here measures it, or the threshold is none: it is unknown, not met.
+pub(super) fn wish(metric: &str, threshold: &str, severity: Severity, line: usize) -> Result<Wish, String> {
+    let name = metric.to_lowercase();
+    let names = |words: &[&str]| words.iter().any(|word| name.contains(word));
+    if names(LOSSES) {
+        return Ok(Wish { line, what: Wished::NoLoss });
+    }
+    let what = METRICS.iter().find(|(words, _)| names(words)).map(|(_, what)| *what);
+    let what = what.ok_or_else(|| format!("nothing in a simulated cluster measures `{metric}`: it stays unknown"))?;
+    let text = threshold.trim().trim_matches('"');
+    let number = text.trim_start_matches(['<', '>', '=', ' ']);
+    let operator = &text[..text.len() - number.len()].trim();
+    let value = match what.unit() {
+        Unit::Span => seconds(number).map(Span::as_ns),
+        // `0.99` is a part of one, `99%` one of a hundred.
+        Unit::Share if number.ends_with('%') => percent(number).map(|share| u64::from(share.ppm())),
+        Unit::Share => super::units::fraction(number).or_else(|| percent(number)).map(|share| u64::from(share.ppm())),
+        Unit::Count => number.parse().ok(),
+    };
+    let value = value.ok_or_else(|| format!("`{threshold}` is no threshold; expected such as `< 30s` or `> 99.9%`"))?;
+    let bound = match *operator {
+        "<" | "<=" => Bound { min: 0, max: value },
+        ">" | ">=" => Bound { min: value, max: u64::MAX },
+        _ => Bound::exactly(value),
+    };
+    let check = Check { severity, ..Check::new(what, bound).named(metric) };
+    Ok(Wish { line, what: Wished::Check(check) })
+}
+
+/// What a probe looks at, if the simulation can look at it too, and how that differs.
+pub(super) struct Looked {
+    pub check: Check,
+    pub difference: Option<&'static str>,
+}
+
+/// The expectation behind a command or a query that looks at a cluster. `tolerance` is the number that it has to answer, if any.
+pub(super) fn looked(command: &str, tolerance: Option<u64>) -> Option<Looked> {
+    let gauge =
+        |gauge, value| Looked { check: Check::new(Measure::Gauge(gauge), Bound::exactly(value)), difference: None };
+    let lower = command.to_lowercase();
+    let any = |words: &[&str]| words.iter().any(|word| lower.contains(word));
+    // The last words are those of functions in packages for Kafka.
+    if any(&["--unavailable-partitions", "no_offline_partitions"]) {
+        return Some(gauge(Gauge::Offline, 0));
+    }
+    if any(&["--under-replicated-partitions", "under_replicated_partitions", "all_replicas_in_sync"]) {
+        return Some(gauge(Gauge::UnderReplicated, 0));
+    }
+    if any(&["get /controller"]) {
+        return Some(gauge(Gauge::Controllers, 1));
+    }
+    // Prometheus has the metrics of brokers under names that end in those of Kafka.
+    let metric = Metric::WORDS.iter().find(|(word, _)| lower.contains(&word.to_lowercase()));
+    if let Some((word, metric)) = metric.filter(|_| any(&["kafka_", "kafka.", "query"])) {
+        let usual = match *word {
+            "ActiveControllerCount" => Some(1),
+            word => ["Offline", "Under", "AtMin"].iter().any(|bad| word.starts_with(bad)).then_some(0),
+        };
+        return Some(gauge(Gauge::Metric(*metric), tolerance.or(usual)?));
+    }
+    let writes = ["9092", "kafka-console-", "kafka-producer-perf", "kafka-broker-api-versions", "kcat", "kafkacat"];
+    any(&writes).then(|| {
+        let bound = Bound { min: SERVED.ppm().into(), max: u64::MAX };
+        let check = Check { over: PROBE, ..Check::new(Measure::Level(Level::Availability), bound) };
+        Looked { check, difference: Some("the cluster's own clients say whether they are served") }
+    })
+}
+
+#[test]
+fn thresholds_are_bounds_of_what_is_measured() {
+    let wish = |metric, threshold| match wish(metric, threshold, Severity::Critical, 1)?.what {
+        Wished::Check(check) => Ok((check.what, check.bound)),
+        Wished::NoLoss => Err("no loss".to_owned()),
+    };
+    let expected = (Measure::Total(Total::FailoverTime), Bound { min: 0, max: 30_000_000_000 });
+    assert_eq!(wish("leader_election_time", "< 30s"), Ok(expected));
+    let expected = (Measure::Level(Level::Availability), Bound { min: 990_000, max: u64::MAX });
+    assert_eq!(
+        (wish("scheduling_success_rate", ">= 0.99"), wish("api_success_rate", ">= 99%")),
+        (Ok(expected), Ok(expected))
+    );
+    assert!(wish("cpu_temperature", "< 30").unwrap_err().contains("stays unknown"));
+    assert_eq!(wish("data_consistency_check", "= 100%"), Err("no loss".to_owned()));
+}
+
+#[test]
+fn probes_look_at_what_the_simulation_has() {
+    let what = |command| looked(command, None).map(|looked| looked.check.what);
+    assert_eq!(what("zookeeper-shell.sh zk1 get /controller"), Some(Measure::Gauge(Gauge::Controllers)));
+    assert_eq!(what("nc -z broker1 9092"), Some(Measure::Level(Level::Availability)));
+    assert_eq!(what("curl http://shop/health"), None);
+    let query = "query=sum(kafka_controller_kafkacontroller_offlinepartitionscount)";
+    let looked = looked(query, Some(2)).unwrap().check;
+    assert!(matches!(looked.what, Measure::Gauge(Gauge::Metric(_))) && looked.bound == Bound::exactly(2), "{looked:?}");
+}

@@ -1,0 +1,335 @@
+//! A workflow of Chaos Mesh: all faults side by side, each behind a pause as long as its beginning is away.
+
+use faultline_hosts::pods::{Pods, quoted, selector, together};
+use faultline_scenario::fault::{Errno, Fault, Mode, Ports};
+use faultline_scenario::netem::{Correlated, Distribution, Loss, Netem};
+use faultline_scenario::units::Share;
+use faultline_types::id::HostId;
+use faultline_types::time::Span;
+
+use super::deeds::{Deed, Does, ports, products};
+use super::{Writer, tc, unit};
+
+/// Longest name of an object.
+const MAX_NAME: usize = 50;
+/// Time that Chaos Mesh gets for an action without a duration.
+const MOMENT: Span = Span::from_secs(1);
+
+/// A node of the workflow: its kind, the name of the object in it, and that object's lines.
+struct Chaos {
+    kind: &'static str,
+    field: &'static str,
+    spec: Vec<String>,
+    /// Offset from the beginning of the fault.
+    after: Span,
+    /// Deadline of a node that acts once; the others last to the end of the fault.
+    once: Option<Span>,
+}
+
+impl Chaos {
+    fn new(kind: &'static str, field: &'static str, spec: Vec<String>) -> Self {
+        Self { kind, field, spec, after: Span::ZERO, once: None }
+    }
+
+    fn pod(pods: &Pods, lines: &[&str]) -> Self {
+        let mut spec = selector(std::slice::from_ref(pods), "");
+        spec.extend(lines.iter().map(|line| (*line).to_owned()));
+        Self::new("PodChaos", "podChaos", spec)
+    }
+
+    fn once(self) -> Self {
+        Self { once: Some(MOMENT), ..self }
+    }
+}
+
+/// Writes the workflow.
+pub(super) fn write(writer: &mut Writer<'_>, deeds: &[Deed]) -> String {
+    let mut templates = Vec::new();
+    let mut children = Vec::new();
+    for (index, deed) in deeds.iter().enumerate() {
+        let length = deed.end - deed.at;
+        for (part, chaos) in chaos(writer, deed).into_iter().enumerate() {
+            let name = format!("fault-{}-{}", index + 1, part + 1);
+            let at = deed.at + chaos.after;
+            let mut own = vec![name.clone()];
+            if at > Span::ZERO {
+                own.insert(0, format!("{name}-wait"));
+                templates.push(format!(
+                    "  - name: {name}-wait\n    templateType: Suspend\n    deadline: {}\n",
+                    duration(at)
+                ));
+            }
+            let deadline = chaos.once.unwrap_or(length - chaos.after);
+            let spec: String = chaos.spec.iter().map(|line| format!("      {line}\n")).collect();
+            templates.push(format!(
+                "  - name: {name} # {}\n    templateType: {}\n    deadline: {}\n    {}:\n{spec}",
+                writer.comment(deed),
+                chaos.kind,
+                duration(deadline),
+                chaos.field
+            ));
+            templates.push(format!(
+                "  - name: {name}-timed\n    templateType: Serial\n    children: [{}]\n",
+                own.join(", ")
+            ));
+            children.push(format!("{name}-timed"));
+        }
+    }
+    let name: String = writer
+        .title()
+        .to_lowercase()
+        .chars()
+        .map(|c| if c.is_ascii_alphanumeric() { c } else { '-' })
+        .take(MAX_NAME)
+        .collect();
+    let name = Some(name.trim_matches('-')).filter(|name| !name.is_empty()).unwrap_or("faultline");
+    format!(
+        "# Chaos Mesh begins and ends each fault within seconds of its time. `kubectl delete` of the workflow undoes what still lasts.
+# It needs Chaos Mesh 2.7.0 or later if a NetworkChaos has a `rate`.
+apiVersion: chaos-mesh.org/v1alpha1
+kind: Workflow
+metadata:
+  name: \"{}\"
+  namespace: {}
+spec:
+  entry: faults
+  templates:
+  - name: faults
+    templateType: Parallel
+    children: [{}]
+{}",
+        name,
+        quoted(&writer.options.namespace),
+        children.join(", "),
+        templates.concat()
+    )
+}
+
+/// A length of time as Go writes it, which knows no fractions here.
+fn duration(span: Span) -> String {
+    tc::time(span)
+}
+
+/// The pods of hosts, in as many groups as there have to be selectors.
+fn hosts(writer: &Writer<'_>, hosts: &[HostId]) -> Vec<Vec<Pods>> {
+    together(hosts.iter().map(|host| writer.options.pods(writer.scenario.topology.host_name(*host))))
+}
+
+fn chaos(writer: &mut Writer<'_>, deed: &Deed) -> Vec<Chaos> {
+    match &deed.does {
+        Does::Packets { pairs, fault } => {
+            let Some(action) = network(writer, deed, fault) else { return Vec::new() };
+            let mut all = Vec::new();
+            for (from, to, both) in products(pairs) {
+                let to = hosts(writer, &to);
+                for (from, to) in hosts(writer, &from).iter().flat_map(|from| to.iter().map(move |to| (from, to))) {
+                    let mut spec = selector(from, "");
+                    spec.extend(action.iter().cloned());
+                    spec.push(format!("direction: {}", if both { "both" } else { "to" }));
+                    spec.push("target:".to_owned());
+                    spec.extend(selector(to, "  "));
+                    all.push(Chaos::new("NetworkChaos", "networkChaos", spec));
+                }
+            }
+            all
+        }
+        Does::Process { process, fault } => {
+            let deployment = writer.scenario.deployment();
+            let pods = writer.options.pods(deployment.name(*process));
+            let lasts = deed.end > deed.at;
+            match fault {
+                Fault::Kill { .. } if !lasts => vec![Chaos::pod(&pods, &["action: pod-kill"]).once()],
+                Fault::Kill { .. } => {
+                    kill(writer, deed, &pods, deployment.process(*process).and_then(|process| unit(&process.kind)))
+                }
+                Fault::Stop { .. } if lasts => {
+                    writer.differs(deed, "the grace period is the pod's terminationGracePeriodSeconds");
+                    vec![Chaos::pod(&pods, &["action: pod-failure"])]
+                }
+                Fault::Stop { grace, .. } | Fault::Restart { grace, .. } => {
+                    if matches!(fault, Fault::Restart { delay, .. } if *delay > Span::ZERO) {
+                        writer.differs(deed, "Kubernetes restarts the pod without the delay");
+                    }
+                    let seconds = grace.as_ns().div_ceil(1_000_000_000).max(1);
+                    if Span::from_secs(seconds) != *grace {
+                        writer.differs(deed, "the grace period is rounded up to whole seconds");
+                    }
+                    vec![Chaos::pod(&pods, &["action: pod-kill", &format!("gracePeriod: {seconds}")]).once()]
+                }
+                _ => {
+                    writer.missing(deed, "Chaos Mesh has nothing like it");
+                    Vec::new()
+                }
+            }
+        }
+        Does::Host { host, fault: Fault::HostCrash { .. } } => {
+            writer.differs(deed, "only the server's container is killed: the node stays up and loses no unsynced data");
+            let deployment = writer.scenario.deployment();
+            let container = deployment.on_host(*host).find_map(|process| unit(&process.kind));
+            let pods = writer.options.pods(writer.scenario.topology.host_name(*host));
+            kill(writer, deed, &pods, container)
+        }
+        Does::Host { host, fault } => machine(writer, deed, *host, fault).into_iter().collect(),
+        Does::Operator(_) => {
+            writer.missing(deed, "Chaos Mesh has nothing like it");
+            Vec::new()
+        }
+    }
+}
+
+/// Sends SIGKILL and keeps the pod down. `pod-failure` alone replaces the image, upon which the kubelet sends SIGTERM and
+/// the broker shuts down cleanly. So `container-kill` comes first, and `pod-failure` stops the restarted server.
+fn kill(writer: &mut Writer<'_>, deed: &Deed, pods: &Pods, usual: Option<&str>) -> Vec<Chaos> {
+    let kill = match writer.settings.container.as_deref().or(usual) {
+        Some(container) => {
+            writer.differs(
+                deed,
+                format!("assumes that the container is called `{container}`; set it with `--container`"),
+            );
+            Chaos::pod(pods, &["action: container-kill", &format!("containerNames: [{}]", quoted(container))])
+        }
+        None => Chaos::pod(pods, &["action: pod-kill"]),
+    };
+    if deed.end - deed.at <= MOMENT {
+        writer.differs(deed, "the container restarts at once");
+        return vec![kill.once()];
+    }
+    writer.differs(deed, "the container restarts after the SIGKILL, until `pod-failure` stops it about 1 s later");
+    vec![kill.once(), Chaos { after: MOMENT, ..Chaos::pod(pods, &["action: pod-failure"]) }]
+}
+
+/// The lines that say what happens to packets.
+fn network(writer: &mut Writer<'_>, deed: &Deed, fault: &Fault) -> Option<Vec<String>> {
+    if ports(fault) != Ports::default() {
+        writer.missing(deed, "NetworkChaos knows no ports");
+        return None;
+    }
+    match fault {
+        Fault::Cut { mode: Mode::Silent, .. } => Some(vec!["action: partition".to_owned()]),
+        Fault::Cut { .. } => {
+            writer.missing(deed, "a partition of Chaos Mesh drops packets and answers none");
+            None
+        }
+        Fault::Impair { netem, .. } => shaped(writer, deed, netem),
+        _ => {
+            writer.missing(deed, "NetworkChaos has nothing like it");
+            None
+        }
+    }
+}
+
+fn percent(share: Share) -> String {
+    format!("\"{}\"", share.to_string().trim_end_matches('%'))
+}
+
+fn shaped(writer: &mut Writer<'_>, deed: &Deed, netem: &Netem) -> Option<Vec<String>> {
+    let known = Netem {
+        delay: netem.delay,
+        jitter: netem.jitter,
+        correlation: netem.correlation,
+        loss: netem.loss,
+        duplicate: netem.duplicate,
+        corrupt: netem.corrupt,
+        reorder: netem.reorder,
+        gap: netem.gap,
+        rate: netem.rate,
+        ..Netem::default()
+    };
+    let Loss::Random(loss) = netem.loss else {
+        writer.missing(deed, "NetworkChaos loses packets one by one, not in bursts");
+        return None;
+    };
+    if netem.distribution != Distribution::Uniform || netem.slot.is_some() {
+        writer.missing(deed, "NetworkChaos has neither distributions nor slots");
+        return None;
+    }
+    if netem.duplicate.correlation != Share::NONE {
+        writer.differs(deed, "Chaos Mesh draws each duplicate by itself");
+    }
+    if known != *netem {
+        writer.differs(deed, "the queue's bound, its order and the overhead of packets are left out");
+    }
+    writer.note_default_queue(deed, netem.delay);
+    let mut lines = vec!["action: netem".to_owned()];
+    if netem.delay != Span::ZERO {
+        lines.extend([
+            "delay:".to_owned(),
+            format!("  latency: {}", tc::time(netem.delay)),
+            format!("  jitter: {}", tc::time(netem.jitter)),
+        ]);
+        lines.push(format!("  correlation: {}", percent(netem.correlation)));
+        if netem.reorder.share != Share::NONE {
+            let Correlated { share, correlation } = netem.reorder;
+            lines.extend(["  reorder:".to_owned(), format!("    reorder: {}", percent(share))]);
+            lines.extend([format!("    correlation: {}", percent(correlation)), format!("    gap: {}", netem.gap)]);
+        }
+    }
+    for (name, value) in [("loss", loss), ("duplicate", netem.duplicate), ("corrupt", netem.corrupt)] {
+        if value.share != Share::NONE {
+            lines.extend([
+                format!("{name}:"),
+                format!("  {name}: {}", percent(value.share)),
+                format!("  correlation: {}", percent(value.correlation)),
+            ]);
+        }
+    }
+    if let Some(rate) = netem.rate {
+        writer.differs(deed, "`rate` needs Chaos Mesh 2.7.0 or later");
+        let units = [("gbit", 1_000_000_000), ("mbit", 1_000_000), ("kbit", 1_000), ("bit", 1)];
+        let (name, unit) = units.into_iter().find(|(_, unit)| rate.is_multiple_of(*unit)).unwrap_or(("bit", 1));
+        lines.extend(["rate:".to_owned(), format!("  rate: {}{name}", rate / unit)]);
+    }
+    Some(lines)
+}
+
+fn machine(writer: &mut Writer<'_>, deed: &Deed, host: HostId, fault: &Fault) -> Option<Chaos> {
+    let mut spec = selector(&[writer.options.pods(writer.scenario.topology.host_name(host))], "");
+    let volume = format!("volumePath: {}", quoted(&writer.settings.data_dir));
+    // Without `methods`, IOChaos affects every call, including opens and lookups.
+    let io = |writer: &mut Writer<'_>, mut spec: Vec<String>, [read, write, sync]: [bool; 3]| {
+        let methods = [(read, "read"), (write, "write"), (sync, "fsync")].into_iter().filter(|(applies, _)| *applies);
+        let methods: Vec<&str> = methods.map(|(_, name)| name).collect();
+        if methods.is_empty() {
+            writer.missing(deed, "it affects no disk operation");
+            return None;
+        }
+        if writer.settings.data_dir == super::Settings::default().data_dir {
+            let path = &writer.settings.data_dir;
+            writer.differs(deed, format!("assumes that the volume is mounted at {path}; set it with `--data-dir`"));
+        }
+        spec.push(format!("methods: [{}]", methods.join(", ")));
+        Some(Chaos::new("IOChaos", "ioChaos", spec))
+    };
+    match fault {
+        Fault::SlowDisk { read, sync, .. } => {
+            if read != sync && *read.min(sync) != Span::ZERO {
+                writer.differs(deed, "reads and fsyncs both get the longer of the two delays");
+            }
+            spec.extend(["action: latency".to_owned(), volume, format!("delay: {}", tc::time((*read).max(*sync)))]);
+            io(writer, spec, [*read != Span::ZERO, false, *sync != Span::ZERO])
+        }
+        Fault::FailDisk { dir: None, errno, ops, share, .. } => {
+            let number = match errno {
+                Errno::Io => 5,
+                Errno::NoSpace => 28,
+                Errno::ReadOnly => 30,
+            };
+            spec.extend(["action: fault".to_owned(), volume, format!("errno: {number}")]);
+            if *share != Share::ALL {
+                writer.differs(deed, "a share is in whole percent");
+                spec.push(format!("percent: {}", (share.ppm() / 10_000).max(1)));
+            }
+            io(writer, spec, [ops.read, ops.write, ops.sync])
+        }
+        Fault::ClockJump { by_ns, .. } => {
+            writer.differs(deed, "only the clock of the container's first process jumps");
+            let sign = if *by_ns < 0 { "-" } else { "" };
+            spec.push(format!("timeOffset: \"{sign}{}\"", tc::time(Span::from_ns(by_ns.unsigned_abs()))));
+            Some(Chaos::new("TimeChaos", "timeChaos", spec))
+        }
+        _ => {
+            writer.missing(deed, "Chaos Mesh has nothing like it for pods");
+            None
+        }
+    }
+}

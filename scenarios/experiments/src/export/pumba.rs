@@ -1,0 +1,183 @@
+//! Pumba: the tool with all of netem's ways to lose packets.
+
+use faultline_scenario::fault::{Fault, Mode, Ports};
+use faultline_scenario::netem::{Distribution, Loss, Netem};
+use faultline_scenario::units::Share;
+use faultline_types::id::HostId;
+use faultline_types::time::Span;
+
+use super::addresses::{self, Lookup};
+use super::deeds::{Deed, Does, ports, products};
+use super::timed::{Call, script};
+use super::{Writer, quoted, tc};
+
+/// Writes a script.
+pub(super) fn write(writer: &mut Writer<'_>, deeds: &[Deed]) -> String {
+    let mut calls = Vec::new();
+    for (index, deed) in deeds.iter().enumerate() {
+        if writer.is_held(deed, &deeds[..index]) {
+            continue;
+        }
+        let begins = Some(index);
+        let mut call = |at, text: String, begins| calls.push(Call { at, text, begins });
+        let length = tc::time(deed.end - deed.at);
+        match &deed.does {
+            Does::Packets { pairs, fault } => {
+                if deeds[..index].iter().any(|other| shares_a_sender(other, deed) && !writer.is_missing(other)) {
+                    writer.missing(
+                        deed,
+                        "pumba owns a container's root qdisc, which another fault is using at that time",
+                    );
+                    continue;
+                }
+                for text in packets(writer, deed, pairs, fault) {
+                    call(deed.at, in_background(&format!("pumba netem --duration {length} {text}")), begins);
+                }
+            }
+            Does::Process { process, fault } => {
+                let deployment = writer.scenario.deployment();
+                let name = quoted(writer.options.name(deployment.name(*process)));
+                let start = format!("docker start {name}");
+                match fault {
+                    Fault::Kill { .. } if deed.end == deed.at => {
+                        writer.differs(
+                            deed,
+                            "Docker does not start a container again that somebody killed: the script does",
+                        );
+                        call(deed.at, format!("pumba kill {name}"), begins);
+                        call(deed.at, start, begins);
+                    }
+                    Fault::Kill { .. } => {
+                        call(deed.at, format!("pumba kill {name}"), begins);
+                        call(deed.end, start, None);
+                    }
+                    Fault::Stop { grace, .. } => {
+                        if !grace.as_ns().is_multiple_of(1_000_000_000) {
+                            writer.differs(deed, "the grace is in whole seconds");
+                        }
+                        let grace = grace.as_ns() / 1_000_000_000;
+                        call(deed.at, format!("pumba stop --time {grace} {name}"), begins);
+                        call(deed.end, start, None);
+                    }
+                    Fault::Restart { grace, delay, .. } if *delay == Span::ZERO => {
+                        writer.differs(deed, "the grace is in whole seconds");
+                        call(deed.at, format!("docker restart -t {} {name}", grace.as_ns() / 1_000_000_000), begins);
+                    }
+                    Fault::Pause { .. } => {
+                        call(deed.at, in_background(&format!("pumba pause --duration {length} {name}")), begins);
+                    }
+                    _ => writer.missing(deed, "pumba has nothing like it"),
+                }
+            }
+            Does::Host { .. } | Does::Operator(_) => {
+                writer.missing(deed, "pumba knows containers and their packets only");
+            }
+        }
+    }
+    let head = "faults for containers, by pumba; network faults need tc in the containers";
+    script(writer, head, Lookup::Docker, deeds, calls)
+        + "for job in ${JOBS:-}; do wait \"$job\" || FAILED=1; done\nexit \"${FAILED:-0}\"\n"
+}
+
+/// Starts a command as a job whose exit status the script collects at its end.
+fn in_background(command: &str) -> String {
+    format!("{command} &\nJOBS=\"${{JOBS:-}} $!\"")
+}
+
+/// Whether an earlier network fault is still active on a sender of `deed`.
+fn shares_a_sender(earlier: &Deed, deed: &Deed) -> bool {
+    let (Does::Packets { pairs: others, .. }, Does::Packets { pairs, .. }) = (&earlier.does, &deed.does) else {
+        return false;
+    };
+    earlier.end > deed.at && others.iter().any(|(other, _)| pairs.iter().any(|(sender, _)| sender == other))
+}
+
+fn packets(writer: &mut Writer<'_>, deed: &Deed, pairs: &[(HostId, HostId)], fault: &Fault) -> Vec<String> {
+    let netem = match fault {
+        Fault::Cut { mode: Mode::Silent, .. } => Netem::loss(Share::ALL),
+        Fault::Impair { netem, .. } => netem.clone(),
+        _ => {
+            writer.missing(deed, "pumba shapes packets and answers none");
+            return Vec::new();
+        }
+    };
+    if ports(fault) != Ports::default() {
+        writer.missing(deed, "which ports are meant differs between pumba's releases");
+        return Vec::new();
+    }
+    let shapes = shapes(&netem);
+    let [shape] = &shapes[..] else {
+        writer.missing(deed, "pumba does one thing to packets at a time");
+        return Vec::new();
+    };
+    writer.note_default_queue(deed, netem.delay);
+    let mut texts = Vec::new();
+    for (from, to, both) in products(pairs) {
+        for (from, to) in [(&from, &to), (&to, &from)].into_iter().take(1 + usize::from(both)) {
+            let targets: Vec<String> =
+                to.iter().map(|host| format!("--target {}", addresses::word(writer, *host))).collect();
+            let names: Vec<String> = from.iter().map(|host| quoted(&writer.host(*host))).collect();
+            texts.push(format!("{} {shape} {}", targets.join(" "), names.join(" ")));
+        }
+    }
+    texts
+}
+
+/// What has to be said in one command each.
+fn shapes(netem: &Netem) -> Vec<String> {
+    let number = |share: Share| share.to_string().trim_end_matches('%').to_owned();
+    let mut shapes = Vec::new();
+    if netem.delay != Span::ZERO {
+        let ms = |span: Span| span.as_ns().div_ceil(1_000_000);
+        let exact = netem.delay.as_ns().is_multiple_of(1_000_000) && netem.jitter.as_ns().is_multiple_of(1_000_000);
+        let distribution = match netem.distribution {
+            Distribution::Uniform => String::new(),
+            other => format!(" --distribution {}", other.word()),
+        };
+        // Without `--jitter` and `--correlation` pumba has its own.
+        let (jitter, correlation) = (ms(netem.jitter), number(netem.correlation));
+        if exact && !netem.keep_order {
+            shapes.push(format!(
+                "delay --time {} --jitter {jitter} --correlation {correlation}{distribution}",
+                ms(netem.delay)
+            ));
+        } else {
+            shapes.extend([String::new(), String::new()]);
+        }
+    }
+    match netem.loss {
+        Loss::Random(loss) if loss.share == Share::NONE => {}
+        Loss::Random(loss) => {
+            shapes.push(format!("loss --percent {} --correlation {}", number(loss.share), number(loss.correlation)));
+        }
+        Loss::State { p13, p31, p32, p23, p14 } => {
+            let [p13, p31, p32, p23, p14] = [p13, p31, p32, p23, p14].map(number);
+            shapes.push(format!("loss-state --p13 {p13} --p31 {p31} --p32 {p32} --p23 {p23} --p14 {p14}"));
+        }
+        Loss::GilbertElliott { p, r, one_minus_h, one_minus_k } => {
+            let [p, r, h, k] = [p, r, one_minus_h, one_minus_k].map(number);
+            shapes.push(format!("loss-gemodel --pg {p} --pb {r} --one-h {h} --one-k {k}"));
+        }
+    }
+    for (name, value) in [("duplicate", netem.duplicate), ("corrupt", netem.corrupt)] {
+        if value.share != Share::NONE {
+            shapes.push(format!(
+                "{name} --percent {} --correlation {}",
+                number(value.share),
+                number(value.correlation)
+            ));
+        }
+    }
+    if let Some(rate) = netem.rate {
+        shapes.push(format!("rate --rate {rate}bit"));
+    }
+    let rest = netem.reorder.share != Share::NONE
+        || netem.slot.is_some()
+        || netem.limit.is_some()
+        || netem.shared
+        || netem.overhead != 0;
+    if rest {
+        shapes.extend([String::new(), String::new()]);
+    }
+    shapes
+}

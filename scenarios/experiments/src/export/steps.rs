@@ -1,0 +1,248 @@
+//! The steps of each host in the shell and Chaos Toolkit exports.
+//!
+//! The bridge's compiler does the work, with an inventory of default units. This module adds the three faults that the
+//! bridge refuses and an export offers: `host-crash`, `stall-disk` and `delete-controller`.
+
+use std::collections::BTreeMap;
+
+use faultline_hosts::inventory::{Inside, Inventory, RealHost, Service, Way};
+use faultline_hosts::plan::{self, Purpose};
+use faultline_hosts::script::{self, Action, Shell};
+use faultline_scenario::fault::{Fault, Ports};
+use faultline_scenario::schedule::{Schedule, Timed};
+use faultline_scenario::units::{Share, show_span};
+use faultline_types::id::{FaultId, HostId};
+use faultline_types::time::Span;
+
+use super::deeds::{Deed, Does, ports};
+use super::{Writer, unit};
+
+/// The steps that a host runs between two of its reboots. A reboot ends the host's script, so each part is sent separately.
+pub(super) struct Part {
+    pub id: HostId,
+    pub host: RealHost,
+    /// Time at which the host is due back from its last reboot; `None` for its first part.
+    pub after_reboot: Option<Span>,
+    /// Whether the last step reboots the host.
+    pub reboots: bool,
+    pub actions: Vec<Action>,
+}
+
+#[derive(Clone)]
+enum Work {
+    Planned(plan::Deed),
+    Freeze,
+    DeleteController,
+    /// `sync` makes the removal of a filler file durable first.
+    Reboot {
+        sync: bool,
+    },
+}
+
+#[derive(Clone)]
+struct Step {
+    at: Span,
+    until: Span,
+    text: String,
+    work: Work,
+}
+
+/// Compiles the faults, and notes those that are left out or approximated.
+pub(super) fn parts(writer: &mut Writer<'_>, deeds: &[Deed]) -> Vec<Part> {
+    let inventory = inventory(writer);
+    let mut steps: BTreeMap<HostId, Vec<Step>> = BTreeMap::new();
+    // A periodic fault has many deeds, and is compiled once. Its id here is its position in the schedule.
+    let mut planned: BTreeMap<usize, (&Deed, Timed)> = BTreeMap::new();
+    for (index, deed) in deeds.iter().enumerate() {
+        match &deed.does {
+            Does::Host { fault: Fault::HostCrash { .. } | Fault::StallDisk { .. }, .. }
+            | Does::Operator(Fault::DeleteController) => {
+                if let Some((host, work)) = own_work(writer, deed, &deeds[..index], deeds) {
+                    let step = Step { at: deed.at, until: deed.end, text: writer.comment(deed), work };
+                    steps.entry(host).or_default().push(step);
+                }
+            }
+            _ => {
+                if let Some(timed) = for_bridge(writer, deed) {
+                    planned.entry(deed.fault).or_insert((deed, timed));
+                }
+            }
+        }
+    }
+    let schedule = Schedule { faults: planned.values().map(|(_, timed)| timed.clone()).collect() };
+    let (plan, remarks) = plan::compile_for(Purpose::Export, writer.scenario, &schedule, &inventory);
+    let deed = |id: FaultId| planned[&(id.0 as usize)].0;
+    remarks.into_iter().for_each(|(id, remark)| writer.differs(deed(id), remark));
+    plan.refused.into_iter().for_each(|refusal| writer.missing(deed(refusal.fault), refusal.reason));
+    for host in plan.hosts {
+        let Some(id) = writer.scenario.topology.host(&host.host.name) else { continue };
+        let step = |plan::Step { at, until, text, deed, .. }| Step { at, until, text, work: Work::Planned(deed) };
+        steps.entry(id).or_default().extend(host.steps.into_iter().map(step));
+    }
+    steps.into_iter().flat_map(|(id, steps)| split(id, &inventory.hosts[usize::from(id.0)], steps)).collect()
+}
+
+/// Every host as a machine whose servers are systemd units with their usual names.
+fn inventory(writer: &Writer<'_>) -> Inventory {
+    let (topology, deployment) = (&writer.scenario.topology, writer.scenario.deployment());
+    let host = |id: HostId| RealHost {
+        name: topology.host_name(id).to_owned(),
+        way: Way { ssh: Some(writer.host(id)), inside: Inside::Machine },
+        addresses: Vec::new(),
+        interface: "eth0".to_owned(),
+        disk: Some(writer.settings.data_dir.clone()),
+        ports: Vec::new(),
+        processes: (deployment.on_host(id))
+            .filter_map(|process| Some((process.name.clone(), Service::Systemd(unit(&process.kind)?.to_owned()))))
+            .collect(),
+        observer: None,
+    };
+    Inventory { hosts: topology.host_ids().map(host).collect(), pods: BTreeMap::new() }
+}
+
+/// Returns the host and the work for a fault that the bridge refuses.
+fn own_work(writer: &mut Writer<'_>, deed: &Deed, before: &[Deed], all: &[Deed]) -> Option<(HostId, Work)> {
+    if writer.is_held(deed, before) {
+        return None;
+    }
+    match &deed.does {
+        Does::Host { host, fault: Fault::HostCrash { .. } } => {
+            if !writer.settings.allow_reboot {
+                writer.missing(deed, "it would hard-reboot the host; pass `--allow-reboot` to export it");
+                return None;
+            }
+            let length = show_span(deed.end - deed.at);
+            let why = format!(
+                "hard reboot by sysrq, which cannot be rolled back: the host returns as soon as it has booted, not after \
+                 {length}, with whatever reached its disk; its other faults resume after {length}"
+            );
+            writer.differs(deed, why);
+            Some((*host, Work::Reboot { sync: false }))
+        }
+        Does::Host { host, .. } => {
+            let fills = |other: &Deed| {
+                matches!(&other.does, Does::Host { host: same, fault: Fault::FillDisk { .. } } if same == host)
+                    && other.at <= deed.end
+                    && deed.at <= other.end
+            };
+            if all.iter().any(fills) {
+                writer.missing(
+                    deed,
+                    "an overlapping fill-disk would block on the frozen file system, and with it the rollback",
+                );
+                return None;
+            }
+            writer.differs(deed, "a frozen file system still serves reads");
+            Some((*host, Work::Freeze))
+        }
+        _ => {
+            let scenario = writer.scenario.seen_from(writer.schedule.faults[deed.fault].cluster);
+            let server = scenario.cluster.zookeeper.servers.first().map(|server| server.host);
+            if server.is_none() {
+                writer.missing(deed, "the cluster has no ZooKeeper");
+            }
+            Some((server?, Work::DeleteController))
+        }
+    }
+}
+
+/// Returns a deed's fault in the form that the bridge's compiler accepts.
+fn for_bridge(writer: &mut Writer<'_>, deed: &Deed) -> Option<Timed> {
+    let mut timed = writer.schedule.faults[deed.fault].clone();
+    timed.id = FaultId(deed.fault as u32);
+    if timed.is_permanent() {
+        timed.duration = super::deeds::rollback_time(writer.scenario, writer.schedule, &timed) - timed.at;
+    }
+    match &deed.does {
+        Does::Process { process, fault } => {
+            let deployment = writer.scenario.deployment();
+            if deployment.process(*process).and_then(|process| unit(&process.kind)).is_none() {
+                writer.missing(deed, "clients have no known systemd unit");
+                return None;
+            }
+            if matches!(fault, Fault::Stop { .. } | Fault::Restart { .. }) {
+                writer.differs(deed, "the unit's TimeoutStopSec applies if it is shorter than the grace period");
+            }
+        }
+        Does::Packets { fault: fault @ Fault::RouteLost { .. }, .. } if ports(fault) != Ports::default() => {
+            writer.differs(deed, "a route applies to all ports");
+            timed.fault = timed.fault.with_route(|route| route.ports = Ports::default());
+        }
+        Does::Packets { fault: Fault::Impair { netem, .. }, .. } => {
+            if netem.shared {
+                writer.differs(deed, "each sender has its own queue");
+            }
+            if netem.duplicate.share != Share::NONE {
+                writer.differs(deed, "kernels since 2025 refuse a netem that duplicates next to any other netem");
+            }
+        }
+        _ => {}
+    }
+    Some(timed)
+}
+
+/// Splits a host's steps at its reboots. A step that outlasts a reboot is applied again afterwards.
+fn split(id: HostId, host: &RealHost, mut steps: Vec<Step>) -> Vec<Part> {
+    steps.sort_by_key(|step| (step.at, step.until));
+    let (reboots, steps): (Vec<Step>, Vec<Step>) =
+        steps.into_iter().partition(|step| matches!(step.work, Work::Reboot { .. }));
+    let (mut parts, mut after_reboot) = (Vec::new(), None);
+    for reboot in reboots.iter().map(Some).chain([None]) {
+        let from = after_reboot.unwrap_or(Span::ZERO);
+        let applies = |step: &&Step| {
+            // The reboot has already restarted the process.
+            let is_restart = matches!(step.work, Work::Planned(plan::Deed::Stop { again: Some(_), .. }));
+            (step.at >= from || step.until > from && !is_restart) && reboot.is_none_or(|reboot| step.at < reboot.at)
+        };
+        let mut own: Vec<Step> =
+            steps.iter().filter(applies).map(|step| Step { at: step.at.max(from), ..step.clone() }).collect();
+        if let Some(reboot) = reboot {
+            for step in &mut own {
+                // Files and the clock survive a reboot, but the record of how to roll them back does not. Everything else
+                // stays in force until the crash: a partition that healed just before it would change the outcome.
+                let survives =
+                    matches!(step.work, Work::Planned(plan::Deed::Fill { .. } | plan::Deed::MoveClock { .. }));
+                step.until = step.until.min(if survives { reboot.at } else { reboot.at + Span::from_secs(1) });
+            }
+            let sync = own.iter().any(|step| matches!(step.work, Work::Planned(plan::Deed::Fill { .. })));
+            own.push(Step { until: reboot.at, work: Work::Reboot { sync }, ..reboot.clone() });
+        }
+        if !own.is_empty() {
+            let actions = (1..).zip(own).map(|(number, step)| action(number, step)).collect();
+            parts.push(Part { id, host: host.clone(), after_reboot, reboots: reboot.is_some(), actions });
+        }
+        after_reboot = reboot.map(|reboot| reboot.until);
+    }
+    parts
+}
+
+fn action(number: usize, Step { at, until, text, work }: Step) -> Action {
+    let lines = |lines: &[&str]| lines.iter().map(|line| (*line).to_owned()).collect::<Vec<_>>();
+    let shell = match work {
+        Work::Planned(deed) => script::shell(number, &deed, Purpose::Export),
+        Work::Freeze => Shell::new(
+            &lines(&[
+                r#"fsfreeze --freeze "$(findmnt --noheadings --output TARGET --target "$DISK")""#,
+                r#": >"$DIR/frozen""#,
+            ]),
+            // The thaw is attempted even without the marker, and may fail only then.
+            &lines(&[
+                r#"{ fsfreeze --unfreeze "$(findmnt --noheadings --output TARGET --target "$DISK")" || [ ! -e "$DIR/frozen" ]; }"#,
+                r#"rm -f "$DIR/frozen""#,
+            ]),
+            lines(&["need_tools fsfreeze findmnt", r#"need_own_disk "$DISK""#]),
+        ),
+        // Later steps of the host wait for it, and so does the renewal of its 15 s lease.
+        Work::DeleteController => Shell::new(
+            &lines(&["timeout 12 zookeeper-shell.sh localhost:2181 delete /controller"]),
+            &[],
+            lines(&["need_tools timeout zookeeper-shell.sh"]),
+        ),
+        Work::Reboot { sync } => {
+            let act = [r#"{ timeout 2 sync "$DISK" || :; }"#, "echo b >/proc/sysrq-trigger"];
+            let need = "[ -w /proc/sysrq-trigger ] || { fail 'this host cannot be rebooted by sysrq'; missing=1; }";
+            Shell::new(&lines(&act[usize::from(!sync)..]), &[], lines(&[need]))
+        }
+    };
+    Action { at, until, text, only_if: Vec::new(), shell }
+}

@@ -1,0 +1,43 @@
+//! A shell script that only waits and calls one tool, which knows itself when it has to stop.
+
+use std::collections::BTreeSet;
+
+use faultline_types::time::Span;
+
+use super::addresses::{self, Lookup};
+use super::deeds::Deed;
+use super::{Writer, seconds};
+
+/// A call of the tool that begins at a time; `None` ends what an earlier one began.
+pub(super) struct Call {
+    pub at: Span,
+    pub text: String,
+    pub begins: Option<usize>,
+}
+
+/// Puts the calls in order, with the pauses between them. An interrupted script makes all calls that end a fault.
+pub(super) fn script(writer: &Writer<'_>, head: &str, lookup: Lookup, deeds: &[Deed], mut calls: Vec<Call>) -> String {
+    calls.sort_by_key(|call| (call.at, call.begins.is_some(), call.begins));
+    let mut script = format!("#!/bin/sh\n# {}: {head}\nset -u\n", writer.title());
+    let commands: String = calls.iter().map(|call| call.text.as_str()).collect();
+    script.push_str(&addresses::assignments(writer, &addresses::used(writer, &commands), lookup));
+    let undo: BTreeSet<&str> = calls.iter().filter(|call| call.begins.is_none()).map(|call| &*call.text).collect();
+    if !undo.is_empty() {
+        let undo: String = undo.into_iter().map(|text| format!("  {text} 2>/dev/null\n")).collect();
+        script.push_str(&format!("roll_back() {{\n{undo}}}\ntrap 'roll_back; exit 130' INT TERM HUP\n"));
+    }
+    let (mut now, mut told) = (Span::ZERO, None);
+    for Call { at, text, begins } in calls {
+        if at > now {
+            script.push_str(&format!("sleep {}\n", seconds(at - now)));
+            now = at;
+        }
+        if begins.is_some() && told != begins {
+            told = begins;
+            let comment = begins.and_then(|index| deeds.get(index)).map(|deed| writer.comment(deed));
+            script.push_str(&format!("# {}\n", comment.unwrap_or_default()));
+        }
+        script.push_str(&format!("{text}\n"));
+    }
+    script
+}

@@ -1,0 +1,91 @@
+//! Toxiproxy: toxics on a proxy in front of each server.
+
+use faultline_scenario::fault::{Fault, Mode, Ports};
+use faultline_scenario::netem::Netem;
+use faultline_types::time::Span;
+
+use super::addresses::Lookup;
+use super::deeds::{Deed, Does, ports, products};
+use super::timed::{Call, script};
+use super::{Writer, quoted};
+
+/// Writes a script.
+pub(super) fn write(writer: &mut Writer<'_>, deeds: &[Deed]) -> String {
+    let mut calls = Vec::new();
+    for (index, deed) in deeds.iter().enumerate() {
+        let Does::Packets { pairs, fault } = &deed.does else {
+            writer.missing(deed, "toxiproxy knows connections only");
+            continue;
+        };
+        let Some(toxic) = toxic(writer, deed, fault) else { continue };
+        let deployment = writer.scenario.deployment();
+        let all = writer.scenario.topology.hosts.len();
+        for (from, to, both) in products(pairs) {
+            // A proxy does not know who connects: all clients of the servers on the smaller side are hit.
+            let (servers, clients, upstream) =
+                if from.len() <= to.len() { (&from, &to, false) } else { (&to, &from, true) };
+            let Ports { src, dst } = ports(fault);
+            let (near, far) = if upstream { (dst, src) } else { (src, dst) };
+            let is_all_that_connects =
+                servers.len() == 1 && clients.len() + 1 == all && near.len() == 1 && far.is_empty();
+            if both || !is_all_that_connects {
+                let text =
+                    "a proxy hits everybody who connects to a server, and nothing that the server connects to itself";
+                writer.differs(deed, text);
+            }
+            for process in deployment.processes.iter().filter(|process| servers.contains(&process.host)) {
+                if !process.is_server() {
+                    continue;
+                }
+                let proxy = quoted(writer.options.name(&process.name));
+                let ways = if both { vec![false, true] } else { vec![upstream] };
+                for upstream in ways {
+                    let (flag, way) = if upstream { ("--upstream", "up") } else { ("--downstream", "down") };
+                    let name = format!("fault-{}-{way}", index + 1);
+                    let add = format!("toxiproxy-cli toxic add {flag} -n {name} {toxic} {proxy}");
+                    calls.push(Call { at: deed.at, text: add, begins: Some(index) });
+                    calls.push(Call {
+                        // A toxic without a duration would be removed before it is added.
+                        at: if deed.end > deed.at { deed.end } else { deed.at + Span::from_secs(1) },
+                        text: format!("toxiproxy-cli toxic remove -n {name} {proxy}"),
+                        begins: None,
+                    });
+                }
+            }
+        }
+    }
+    let head = "toxics for a proxy in front of each server, called as the server: toxiproxy-cli create -l LISTEN -u SERVER broker1";
+    script(writer, head, Lookup::Resolver, deeds, calls)
+}
+
+fn toxic(writer: &mut Writer<'_>, deed: &Deed, fault: &Fault) -> Option<String> {
+    if ports(fault) != Ports::default() {
+        writer.differs(deed, "a proxy stands for one port");
+    }
+    match fault {
+        Fault::Cut { mode: Mode::Silent, .. } => {
+            writer.differs(deed, "the proxy throws data away that TCP would send again");
+            Some("-t timeout -a timeout=0".to_owned())
+        }
+        Fault::Cut { mode: Mode::Reset, .. } | Fault::ResetConnections(_) => {
+            Some("-t reset_peer -a timeout=0".to_owned())
+        }
+        Fault::Impair { netem, .. } => {
+            let ms = |span: Span| span.as_ns().div_ceil(1_000_000);
+            let delays =
+                Netem { delay: netem.delay, jitter: netem.jitter, keep_order: netem.keep_order, ..Netem::default() };
+            if *netem == delays {
+                return Some(format!("-t latency -a latency={} -a jitter={}", ms(netem.delay), ms(netem.jitter)));
+            }
+            if *netem == (Netem { rate: netem.rate, ..Netem::default() }) {
+                return Some(format!("-t bandwidth -a rate={}", (netem.rate? / 8_000).max(1)));
+            }
+            writer.missing(deed, "TCP hides from a proxy what happens to single packets");
+            None
+        }
+        _ => {
+            writer.missing(deed, "toxiproxy has nothing like it");
+            None
+        }
+    }
+}

@@ -1,0 +1,460 @@
+//! Litmus: `ChaosEngine` and the experiments that it names.
+
+use std::collections::BTreeMap;
+
+use faultline_scenario::fault::{DnsAnswer, Fault, Ports, Route, Unsynced};
+use faultline_scenario::nearest::hint;
+use faultline_scenario::netem::{Correlated, Loss, Netem};
+use faultline_scenario::units::Share;
+use faultline_scenario::yaml::node::Node;
+use faultline_types::id::HostId;
+use faultline_types::time::Span;
+
+use super::deed::{Deed, MEMORY};
+use super::document::{self, Source, items};
+use super::step::{Experiment, Hit, NO_HOST, NO_PROCESS, Pick, Severity, Verdict, Whom};
+use super::timeline::Effect;
+use super::units::{milliseconds, percent, seconds, tc_rate};
+use super::{Given, Problem, ports};
+
+/// Kinds of objects, of which some only say what there is.
+const KINDS: &[&str] = &["ChaosEngine", "ChaosExperiment", "ChaosSchedule", "ChaosResult"];
+
+const EXPERIMENTS: &[&str] = &[
+    "pod-delete",
+    "container-kill",
+    "kafka-broker-pod-failure",
+    "pod-network-latency",
+    "pod-network-loss",
+    "pod-network-corruption",
+    "pod-network-duplication",
+    "pod-network-rate-limit",
+    "pod-network-partition",
+    "pod-dns-error",
+    "pod-dns-spoof",
+    "disk-fill",
+    "pod-io-stress",
+    "pod-cpu-hog",
+    "pod-cpu-hog-exec",
+    "pod-memory-hog",
+    "pod-memory-hog-exec",
+    "node-drain",
+    "node-taint",
+    "node-restart",
+    "node-cpu-hog",
+    "node-memory-hog",
+    "node-io-stress",
+    "node-poweroff",
+    "kubelet-service-kill",
+    "docker-service-kill",
+    "pod-autoscaler",
+    "pod-http-latency",
+    "pod-http-status-code",
+    "pod-http-modify-body",
+    "pod-http-modify-header",
+    "pod-http-reset-peer",
+    "ec2-stop-by-id",
+    "ec2-stop-by-tag",
+    "ec2-terminate-by-id",
+    "ec2-terminate-by-tag",
+    "ebs-loss-by-id",
+    "ebs-loss-by-tag",
+    "gcp-vm-instance-stop",
+    "gcp-vm-instance-stop-by-label",
+    "gcp-vm-disk-loss",
+    "gcp-vm-disk-loss-by-label",
+    "azure-instance-stop",
+    "azure-disk-loss",
+    "vm-poweroff",
+    "vmware-vm-poweroff",
+    "k8-pod-delete",
+    "rds-instance-stop",
+    "aws-az-chaos",
+    "aws-ssm-chaos-by-id",
+    "aws-ssm-chaos-by-tag",
+    "k6-loadgen",
+    "spring-boot-app-kill",
+    "spring-boot-latency",
+    "spring-boot-faults",
+    "spring-boot-exceptions",
+    "spring-boot-cpu-stress",
+    "spring-boot-memory-stress",
+];
+
+/// Why an experiment does nothing here, by the beginning of its name.
+const OTHERS: &[(&str, &str)] = &[
+    ("pod-memory", MEMORY),
+    ("node-memory", MEMORY),
+    ("pod-http", "neither Kafka nor ZooKeeper speaks HTTP to its clients"),
+    ("pod-autoscaler", "brokers that are added get no partitions until somebody moves some there"),
+    (
+        "kubelet-service-kill",
+        "pods run on without a kubelet; when its node is given up after 5 minutes they end: `node-drain` says that",
+    ),
+    (
+        "spring-boot",
+        "it is done by an application's own code: say what comes of it to a client, such as `kill` or `pause`",
+    ),
+    ("rds-instance-stop", "a database is no part of a Kafka cluster"),
+    (
+        "aws-az-chaos",
+        "it takes zones from a load balancer, behind which no broker stands: `node-poweroff` or a cut of a site is a zone that fails",
+    ),
+    ("aws-ssm", "what it does stands in a document of AWS: say that document's commands in a shell script"),
+    ("k6-loadgen", "load is said by the scenario's `workload`, whose clients write and read all the time"),
+];
+
+/// Where experiments on machines of a cloud say which they mean.
+const MACHINES: &[&str] = &[
+    "EC2_INSTANCE_ID",
+    "EC2_INSTANCE_TAG",
+    "INSTANCE_ID",
+    "INSTANCE_TAG",
+    "VM_INSTANCE_NAMES",
+    "INSTANCE_LABEL",
+    "AZURE_INSTANCE_NAMES",
+    "APP_VM_MOIDS",
+    "EBS_VOLUME_ID",
+    "EBS_VOLUME_TAG",
+    "DISK_VOLUME_NAMES",
+    "DISK_VOLUME_LABEL",
+    "VIRTUAL_DISK_NAMES",
+];
+
+/// What experiments on packets are told about them, beside what the beginning of their names says for all.
+const PACKETS: &[(&str, &[&str])] = &[
+    ("pod-network-latency", &["NETWORK_LATENCY", "JITTER"]),
+    ("pod-network-loss", &["NETWORK_PACKET_LOSS_PERCENTAGE"]),
+    ("pod-network-corruption", &["NETWORK_PACKET_CORRUPTION_PERCENTAGE"]),
+    ("pod-network-duplication", &["NETWORK_PACKET_DUPLICATION_PERCENTAGE"]),
+    ("pod-network-partition", &[]),
+    ("pod-network-rate-limit", &["NETWORK_BANDWIDTH", "BURST", "MIN_BURST", "LIMIT", "PEAK_RATE"]),
+];
+/// Words in names of variables that say something about packets.
+const ABOUT_PACKETS: &[&str] =
+    &["LATENCY", "DELAY", "JITTER", "LOSS", "PACKET", "CORRUPT", "DUPLICAT", "BANDWIDTH", "PARTITION"];
+
+/// How many seconds an experiment lasts unless it says so, where that is not 60.
+const DURATIONS: &[(&str, u64)] = &[
+    ("pod-delete", 30),
+    ("container-kill", 20),
+    ("pod-network-partition", 30),
+    ("node-cpu-hog", 30),
+    ("node-restart", 30),
+    ("node-io-stress", 120),
+    ("docker-service-kill", 90),
+    ("kubelet-service-kill", 90),
+];
+/// Experiments that do the same again every `CHAOS_INTERVAL`.
+const REPEATED: &[&str] = &["pod-delete", "k8-pod-delete", "container-kill", "kafka-broker-pod-failure"];
+/// That interval, unless it is given.
+const INTERVAL: Span = Span::from_secs(10);
+/// Most rounds of an experiment.
+const MAX_ROUNDS: u64 = 100;
+/// How long a pod has to end by itself, unless its own manifest says otherwise.
+const GRACE: Span = Span::from_secs(30);
+
+/// Whether a text holds objects of Litmus.
+pub(super) fn is_mine(text: &str) -> bool {
+    text.contains("litmuschaos.io/")
+}
+
+/// Reads a file: engines, and workflows of Argo in whose artifacts engines stand.
+pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
+    let text = document::filled(text, given);
+    let mut source = Source::new(&text);
+    let mut title = String::new();
+    for document in document::documents(&text)? {
+        let name = document
+            .get("metadata")
+            .and_then(|metadata| metadata.text("name").or_else(|| metadata.text("generateName")));
+        if title.is_empty() {
+            name.unwrap_or_default().clone_into(&mut title);
+        }
+        match document.text("kind").unwrap_or_default() {
+            "ChaosEngine" => drop(engine(&mut source, &document, Span::ZERO, None)),
+            "Workflow" | "CronWorkflow" => workflow(&mut source, &document),
+            "ChaosExperiment" | "ChaosSchedule" => {
+                let inner = document.get("spec").and_then(|spec| spec.get("engineTemplateSpec"));
+                if let Some(spec) = inner {
+                    let engine = Node {
+                        at: document.at,
+                        value: faultline_scenario::yaml::node::Value::Map(vec![(
+                            faultline_scenario::yaml::node::Key { at: document.at, name: "spec".to_owned() },
+                            spec.clone(),
+                        )]),
+                    };
+                    self::engine(&mut source, &engine, Span::ZERO, None);
+                } else {
+                    source.step(document.at, "ChaosExperiment", Verdict::Aside);
+                }
+            }
+            // The catalogue of a hub, which nobody applies.
+            "ChartServiceVersion" => source.step(document.at, "ChartServiceVersion", Verdict::Aside),
+            kind => source.other_kind(&document, "litmuschaos.io/", kind, KINDS),
+        }
+    }
+    let Source { steps, hits, .. } = source;
+    Ok(Experiment { title, steps, hits, ..Experiment::default() }.tidy())
+}
+
+/// The engines in a workflow's artifacts, one after the other.
+fn workflow(source: &mut Source<'_>, document: &Node) {
+    let templates = document
+        .get("spec")
+        .map(|spec| spec.get("workflowSpec").unwrap_or(spec))
+        .and_then(|spec| spec.get("templates"));
+    let mut now = Span::ZERO;
+    for template in items(templates) {
+        let artifacts = template.get("inputs").and_then(|inputs| inputs.get("artifacts"));
+        for artifact in items(artifacts) {
+            let Some(data) = artifact.get("raw").and_then(|raw| raw.get("data")) else { continue };
+            let Some(text) = data.scalar().filter(|text| text.contains("ChaosEngine")) else { continue };
+            for inner in document::documents(text).unwrap_or_default() {
+                // Lines within the text count from its first one.
+                now = engine(source, &inner, now, Some(data.at.line));
+            }
+        }
+    }
+}
+
+/// Reads an engine that begins at `now`; returns when it is over.
+fn engine(source: &mut Source<'_>, document: &Node, now: Span, line: Option<usize>) -> Span {
+    let place = |node: &Node| faultline_scenario::yaml::node::Position {
+        line: line.map_or(node.at.line, |line| line + node.at.line),
+        column: 1,
+    };
+    let Some(spec) = document.get("spec") else { return now };
+    if spec.text("engineState") == Some("stop") {
+        source.warn(place(spec), "`engineState: stop` runs nothing");
+        return now;
+    }
+    let app = spec.get("appinfo");
+    let label = app.and_then(|app| app.text("applabel")).unwrap_or_default().to_owned();
+    let mut now = now;
+    for experiment in items(spec.get("experiments")) {
+        let name = experiment.text("name").unwrap_or_default().to_owned();
+        let inner = experiment.get("spec");
+        let env = items(inner.and_then(|spec| spec.get("components")).and_then(|components| components.get("env")));
+        let values: BTreeMap<&str, &str> = env
+            .iter()
+            .filter_map(|entry| Some((entry.text("name")?, entry.text("value")?)))
+            .filter(|(_, value)| !value.is_empty())
+            .collect();
+        if items(inner.and_then(|spec| spec.get("probe"))).is_empty() {
+            source.remark(
+                place(experiment),
+                Severity::Notice,
+                "without a `probe` the verdict is Pass whatever the application does",
+            );
+        }
+        let usual = DURATIONS.iter().find(|(known, _)| *known == name).map_or(60, |(_, seconds)| *seconds);
+        let duration = values.get("TOTAL_CHAOS_DURATION").and_then(|text| seconds(text));
+        let duration = duration.unwrap_or(Span::from_secs(usual));
+        let declared: Vec<&str> = env.iter().filter_map(|entry| entry.text("name")).collect();
+        if let Some((_, known)) = PACKETS.iter().find(|(known, _)| *known == name) {
+            let is_strange = |key: &&&str| ABOUT_PACKETS.iter().any(|word| key.contains(word)) && !known.contains(key);
+            for key in declared.iter().filter(is_strange) {
+                // `NETWORK_JITTER` is `JITTER`.
+                let meant = known.iter().find(|other| key.ends_with(*other) || other.ends_with(*key));
+                let meant = meant
+                    .map_or_else(|| hint(key, known.iter().copied()), |other| format!("; did you mean `{other}`?"));
+                source.warn(place(experiment), format!("`{name}` does not look at `{key}`{meant}"));
+            }
+        }
+        match deed(&name, &label, &values, &declared) {
+            Ok(deed) => {
+                // Who is killed is killed again until the time is over.
+                let interval = values.get("CHAOS_INTERVAL").and_then(|text| seconds(text)).unwrap_or(INTERVAL);
+                let interval = if REPEATED.contains(&name.as_str()) { interval } else { duration };
+                let interval = interval.max(Span::from_secs(1));
+                let rounds = duration.as_ns().div_ceil(interval.as_ns());
+                if rounds > MAX_ROUNDS {
+                    let what = format_args!("only the first {MAX_ROUNDS} of {rounds} rounds are imported");
+                    source.give_up(place(experiment), what);
+                }
+                for at in (0..rounds.clamp(1, MAX_ROUNDS)).map(|round| now + interval * round) {
+                    let until = Some(at + deed.length.unwrap_or(duration));
+                    let hit = |effect: &Effect| {
+                        let Effect { fault, whom, toward } = effect.clone();
+                        Hit { line: place(experiment).line, words: String::new(), at, until, fault, whom, toward }
+                    };
+                    source.hits.extend(deed.effects.iter().map(hit));
+                }
+                for remark in deed.remarks {
+                    source.remark(place(experiment), remark.severity, remark.text);
+                }
+                let verdict = if deed.differences.is_empty() {
+                    Verdict::Taken
+                } else {
+                    Verdict::Differs(deed.differences.join("; "))
+                };
+                source.step(place(experiment), name, verdict);
+            }
+            Err((severity, text)) => {
+                if severity > Severity::Notice {
+                    source.remark(place(experiment), severity, text.clone());
+                }
+                source.step(place(experiment), name, Verdict::Refused(text));
+            }
+        }
+        now += duration;
+    }
+    now
+}
+
+/// What an experiment does; `declared` are all variables that it names, also those without a value.
+fn deed(name: &str, label: &str, values: &BTreeMap<&str, &str>, declared: &[&str]) -> Result<Deed, (Severity, String)> {
+    let wrong = |text: String| (Severity::Error, text);
+    if !EXPERIMENTS.contains(&name) {
+        // Hubs have experiments of their own: only what is nearly a known name is a slip.
+        let longer = EXPERIMENTS.iter().find(|known| name.len() > 4 && known.ends_with(name));
+        let near = match longer {
+            Some(known) => format!("; did you mean `{known}`?"),
+            None => hint(name, EXPERIMENTS.iter().copied()),
+        };
+        return Err((Severity::Notice, format!("`{name}` is no experiment that is known here{near}")));
+    }
+    if let Some((_, why)) = OTHERS.iter().find(|(start, _)| name.starts_with(start)) {
+        return Err((Severity::Notice, (*why).to_owned()));
+    }
+    let names = |key: &str, prefix: &str| -> Vec<String> {
+        values
+            .get(key)
+            .into_iter()
+            .flat_map(|text| text.split(','))
+            .map(|name| format!("{prefix}{}", name.trim()))
+            .collect()
+    };
+    // `TARGETS` of newer releases: `deployment:default:[app=kafka]`, several of them parted by `;`.
+    let label = values.get("TARGETS").and_then(|targets| told(targets)).unwrap_or_else(|| label.to_owned());
+    let label = label.as_str();
+    let mut whom = Whom { names: names("TARGET_PODS", "pod/"), ..Whom::default() };
+    let pods_given = !whom.names.is_empty();
+    if name.starts_with("node-") || name.ends_with("service-kill") {
+        whom.names = [names("TARGET_NODE", "node/"), names("TARGET_NODES", "node/")].concat();
+    } else if is_of_a_cloud(name) {
+        whom.names = MACHINES.iter().flat_map(|key| names(key, "")).collect();
+        if whom.names.is_empty() {
+            let empty: Vec<&str> = MACHINES.iter().copied().filter(|key| declared.contains(key)).collect();
+            let keys = if empty.is_empty() { MACHINES.join(" or ") } else { empty.join(" or ") };
+            return Err(wrong(format!("`{name}` does not say which machine: give {keys} a value")));
+        }
+    } else if !pods_given && !label.is_empty() {
+        whom.names = vec![label.to_owned()];
+        whom.pick = match values.get("PODS_AFFECTED_PERC").and_then(|text| text.parse().ok()).unwrap_or(0) {
+            0 => Pick::Some(1),
+            percent => Pick::Percent(percent),
+        };
+    }
+    if name == "kafka-broker-pod-failure" {
+        whom = Whom {
+            names: vec![values.get("KAFKA_BROKER").map_or("kafka".to_owned(), |pod| format!("pod/{pod}"))],
+            pick: Pick::Some(1),
+            ..Whom::default()
+        };
+    }
+    let share = |key: &str| Correlated {
+        share: values.get(key).and_then(|text| percent(text)).unwrap_or(Share::ALL),
+        correlation: values.get("CORRELATION").and_then(|text| percent(text)).unwrap_or_default(),
+    };
+    let ms = |key: &str, otherwise: u64| match values.get(key) {
+        Some(text) => milliseconds(text).ok_or_else(|| wrong(format!("`{key}: {text}`: expected whole milliseconds"))),
+        None => Ok(Span::from_ms(otherwise)),
+    };
+    let netem = match name {
+        "pod-network-latency" => {
+            Netem { delay: ms("NETWORK_LATENCY", 2_000)?, jitter: ms("JITTER", 0)?, ..Netem::default() }
+        }
+        "pod-network-loss" => Netem { loss: Loss::Random(share("NETWORK_PACKET_LOSS_PERCENTAGE")), ..Netem::default() },
+        "pod-network-corruption" => {
+            Netem { corrupt: share("NETWORK_PACKET_CORRUPTION_PERCENTAGE"), ..Netem::default() }
+        }
+        "pod-network-duplication" => Netem {
+            duplicate: Correlated::independent(share("NETWORK_PACKET_DUPLICATION_PERCENTAGE").share),
+            ..Netem::default()
+        },
+        "pod-network-rate-limit" => {
+            let text = values.get("NETWORK_BANDWIDTH").copied().unwrap_or("1mbit");
+            Netem {
+                rate: Some(tc_rate(text).ok_or_else(|| wrong(format!("`{text}` is no rate")))?.0),
+                ..Netem::default()
+            }
+        }
+        "pod-dns-error" | "pod-dns-spoof" => return names_lost(name, whom, values),
+        _ => return other(name, whom, values),
+    };
+    let mut ports = Ports::default();
+    for (key, list) in [("DESTINATION_PORTS", &mut ports.dst), ("SOURCE_PORTS", &mut ports.src)] {
+        if let Some(text) = values.get(key) {
+            ports::read(text, list).map_err(|text| (Severity::Notice, text))?;
+        }
+    }
+    let peers = [names("DESTINATION_IPS", ""), names("DESTINATION_HOSTS", "")].concat();
+    let route = Route { ports, ..Route::default() };
+    Ok(Deed::on(Fault::Impair { route, netem }, whom, Whom { names: peers, ..Whom::default() }))
+}
+
+/// The labels, or else the name, in the first of `KIND:NAMESPACE:[LABELS OR NAMES]`.
+fn told(targets: &str) -> Option<String> {
+    let within = targets.split(';').next()?.rsplit_once(':')?.1.trim().trim_matches(['[', ']']);
+    (!within.is_empty()).then(|| within.to_owned())
+}
+
+/// Names that are not found, or found at a wrong address: `["kafka-1"]`, `{"kafka-1": "elsewhere"}`.
+fn names_lost(name: &str, whom: Whom, values: &BTreeMap<&str, &str>) -> Result<Deed, (Severity, String)> {
+    let text = ["TARGET_HOSTNAMES", "SPOOF_MAP"].iter().find_map(|key| values.get(key)).copied().unwrap_or_default();
+    let entries = text.trim_matches(['[', ']', '{', '}']).split(',');
+    let hosts =
+        entries.map(|entry| entry.split(':').next().unwrap_or_default().trim_matches([' ', '"', '\'']).to_owned());
+    let toward = Whom { names: hosts.filter(|host| !host.is_empty()).collect(), ..Whom::default() };
+    let answer = if name == "pod-dns-error" { DnsAnswer::Error } else { DnsAnswer::Stale };
+    Ok(Deed::on(Fault::Dns { host: NO_HOST, name: HostId(0), answer }, whom, toward))
+}
+
+/// Whether it hits machines that a cloud runs, or their disks.
+fn is_of_a_cloud(name: &str) -> bool {
+    name.contains("instance-stop")
+        || name.contains("disk-loss")
+        || name.contains("vm-poweroff")
+        || name.starts_with("ec2-")
+        || name.starts_with("ebs-")
+}
+
+fn other(name: &str, whom: Whom, values: &BTreeMap<&str, &str>) -> Result<Deed, (Severity, String)> {
+    let busy = || Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
+    let crash = Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Torn };
+    Ok(match name {
+        "pod-delete" | "k8-pod-delete" | "container-kill" | "kafka-broker-pod-failure" => {
+            let forced = values.get("FORCE").map_or(!name.ends_with("pod-delete"), |force| *force == "true");
+            let deed = match forced || name == "container-kill" {
+                true => Deed::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO),
+                false => Deed::one(Fault::Restart { process: NO_PROCESS, grace: GRACE, delay: Span::ZERO }, whom)
+                    .lasting(GRACE),
+            };
+            deed.differs("Litmus waits after each round until everybody is back")
+        }
+        "pod-network-partition" => {
+            let route = Route { both_ways: true, ..Route::default() };
+            Deed::one(Fault::cut(route), whom)
+                .differs("open connections are cut too, which some network plug-ins spare")
+        }
+        "disk-fill" => {
+            Deed::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, whom).differs("the disk is full from then on")
+        }
+        "pod-cpu-hog" | "pod-cpu-hog-exec" | "node-cpu-hog" => {
+            Deed::one(busy(), whom).differs("each input takes 1ms longer on a busy machine")
+        }
+        "node-drain" | "node-taint" => Deed::one(Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(30) }, whom),
+        "node-restart" | "node-poweroff" => Deed::one(crash, whom),
+        // Containers end with the daemon that holds them.
+        "docker-service-kill" => Deed::one(Fault::Kill { process: NO_PROCESS }, whom),
+        "pod-io-stress" | "node-io-stress" => Deed::busy_disk(whom),
+        name if name.contains("disk-loss") || name.starts_with("ebs-loss") => {
+            Deed::one(Fault::StallDisk { host: NO_HOST }, whom)
+                .differs("nothing completes on a disk that is taken away")
+        }
+        name if is_of_a_cloud(name) => Deed::one(crash, whom),
+        name => return Err((Severity::Notice, format!("`{name}` does nothing that the models know"))),
+    })
+}

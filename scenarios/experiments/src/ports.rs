@@ -1,0 +1,58 @@
+//! Ports as people write them, and those on which the simulated servers listen.
+
+use faultline_scenario::fault::Ports;
+use faultline_types::id::Port;
+use faultline_types::ports::{KAFKA_PORT, ZK_CLIENT_PORT, ZK_ELECTION_PORT, ZK_QUORUM_PORT};
+
+/// The port that stands for one of somebody's cluster, and whether it has the same number; `None` for ports of other systems.
+pub(super) fn known(port: u16) -> Option<(Port, bool)> {
+    let same = [KAFKA_PORT, ZK_CLIENT_PORT, ZK_QUORUM_PORT, ZK_ELECTION_PORT].into_iter().find(|known| known.0 == port);
+    let like = |port| match port {
+        // Listeners beside the usual one: inside and outside, with and without TLS.
+        9091..=9099 | 19092..=19099 | 29092..=29099 | 39092..=39099 | 49092..=49099 => Some(KAFKA_PORT),
+        2182..=2189 | 12181 | 22181 | 32181 => Some(ZK_CLIENT_PORT),
+        _ => None,
+    };
+    same.map(|port| (port, true)).or_else(|| like(port).map(|port| (port, false)))
+}
+
+/// Reads `9092`, `9092,9093` or `9000:9100` into `list`; returns what has to be said about it.
+///
+/// # Errors
+/// None of them is a port of the cluster.
+pub(super) fn read(text: &str, list: &mut Vec<Port>) -> Result<Option<String>, String> {
+    let (mut different, mut any) = (None, false);
+    for part in text.split(',').map(str::trim).filter(|part| !part.is_empty()) {
+        let (first, last) = part.split_once([':', '-']).unwrap_or((part, part));
+        let number = |text: &str| match text.trim() {
+            "" => Some(0),
+            "kafka" => Some(KAFKA_PORT.0),
+            text => text.parse::<u16>().ok(),
+        };
+        let (Some(first), Some(last)) = (number(first), number(if last.is_empty() { "65535" } else { last })) else {
+            return Err(format!("`{part}` is no port; expected a number up to 65535"));
+        };
+        if first == last {
+            let Some((port, same)) = known(first) else { continue };
+            if !same {
+                different = Some(format!("port {first} stands for port {} of the simulated servers", port.0));
+            }
+            any = true;
+            list.push(port);
+            continue;
+        }
+        let inside = [KAFKA_PORT, ZK_CLIENT_PORT, ZK_QUORUM_PORT, ZK_ELECTION_PORT];
+        let inside = inside.into_iter().filter(|port| (first..=last).contains(&port.0));
+        let before = list.len();
+        list.extend(inside);
+        any |= list.len() > before;
+    }
+    list.sort_unstable();
+    list.dedup();
+    if any { Ok(different) } else { Err(format!("nobody in a Kafka cluster listens on port {text}")) }
+}
+
+/// Ports on which the accepting end listens, for packets both ways.
+pub(super) fn both(list: Vec<Port>) -> Ports {
+    Ports { src: list.clone(), dst: list }
+}

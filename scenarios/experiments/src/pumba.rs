@@ -1,0 +1,244 @@
+//! Pumba's command lines.
+
+use faultline_scenario::fault::{Fault, Ports, Route};
+use faultline_scenario::nearest::hint;
+use faultline_scenario::netem::{Correlated, Distribution, Loss, Netem};
+use faultline_scenario::units::Share;
+use faultline_types::time::Span;
+
+use super::blade::Flags;
+use super::deed::Deed;
+use super::netem::unknown;
+use super::ports;
+use super::step::{NO_PROCESS, Pick, Severity, Whom};
+use super::units::{fraction, milliseconds, percent, seconds, tc_rate};
+
+/// Options without a value.
+const SWITCHES: &[&str] = &[
+    "random",
+    "r",
+    "dry-run",
+    "json",
+    "j",
+    "skip-error",
+    "restart",
+    "links",
+    "volumes",
+    "force",
+    "tls",
+    "tlsverify",
+    "pull-image",
+    "help",
+    "all",
+    "a",
+];
+const COMMANDS: &[&str] = &["kill", "stop", "pause", "restart", "rm", "exec", "stress", "netem", "iptables"];
+const SHAPES: &[&str] = &["delay", "loss", "loss-state", "loss-gemodel", "duplicate", "corrupt", "rate"];
+
+/// What was typed: flags of all levels, commands, and containers.
+struct Typed<'a> {
+    flags: Flags,
+    command: &'a str,
+    shape: &'a str,
+    names: Vec<&'a str>,
+}
+
+fn typed(words: &[String]) -> Result<Typed<'_>, (Severity, String)> {
+    let mut typed = Typed { flags: Flags::new(), command: "", shape: "", names: Vec::new() };
+    let mut words = words.iter().take_while(|word| *word != ">");
+    while let Some(word) = words.next() {
+        if let Some(name) = word.strip_prefix('-').filter(|name| !name.is_empty()) {
+            let name = name.trim_start_matches('-');
+            let (name, value) = match name.split_once('=') {
+                Some((name, value)) => (name, value.to_owned()),
+                // Behind a shape, letters are its own: `delay -j 10`, `rate -r 1mbit`.
+                None if SWITCHES.contains(&name) && (name.len() > 1 || typed.shape.is_empty()) => (name, String::new()),
+                None => (name, words.next().cloned().unwrap_or_default()),
+            };
+            // Several targets stand behind one another.
+            match typed.flags.get_mut(name).filter(|_| name == "target") {
+                Some(targets) => *targets = format!("{targets},{value}"),
+                None => drop(typed.flags.insert(name.to_owned(), value)),
+            }
+        } else if typed.command.is_empty() {
+            if !COMMANDS.contains(&word.as_str()) {
+                return Err((
+                    Severity::Error,
+                    format!("pumba has no command `{word}`{}", hint(word, COMMANDS.iter().copied())),
+                ));
+            }
+            typed.command = word;
+        } else if typed.shape.is_empty() && matches!(typed.command, "netem" | "iptables") {
+            if typed.command == "netem" && !SHAPES.contains(&word.as_str()) {
+                return Err((
+                    Severity::Error,
+                    format!(
+                        "`pumba netem` has no `{word}`{}; expected one of {}",
+                        hint(word, SHAPES.iter().copied()),
+                        SHAPES.join(", ")
+                    ),
+                ));
+            }
+            typed.shape = word;
+        } else {
+            typed.names.push(word);
+        }
+    }
+    Ok(typed)
+}
+
+/// What a command line of pumba does.
+///
+/// # Errors
+/// What the tool refuses, or what is not modelled; how bad that is.
+pub(super) fn run(words: &[String]) -> Result<Deed, (Severity, String)> {
+    let Typed { flags, command, shape, names } = typed(words)?;
+    flags.values().try_for_each(|value| unknown(value)).map_err(|text| (Severity::Notice, text))?;
+    let get = |names: &[&str]| names.iter().find_map(|name| flags.get(*name)).map(String::as_str);
+    if names.is_empty() {
+        return Err((Severity::Error, "no container is named; `re2:.*` would be all of them".to_owned()));
+    }
+    // A pattern stands for whoever has its letters in his name.
+    let plain = |name: &&str| match name.strip_prefix("re2:") {
+        Some(pattern) => pattern.chars().filter(|c| c.is_ascii_alphanumeric() || matches!(c, '-' | '_')).collect(),
+        None => (*name).to_owned(),
+    };
+    let pick = if get(&["random", "r"]).is_some() { Pick::Some(1) } else { Pick::All };
+    let names: Vec<String> = names.iter().map(plain).filter(|name: &String| !name.is_empty()).collect();
+    let whom = Whom { names, program: None, pick };
+    let span = |names: &[&str]| match get(names) {
+        None => Ok(None),
+        Some(text) => {
+            let span = seconds(text).filter(|_| !text.bytes().all(|b| b.is_ascii_digit()) || names[0] == "time");
+            span.map(Some)
+                .ok_or_else(|| (Severity::Error, format!("`--{} {text}`: expected such as 30s or 5m", names[0])))
+        }
+    };
+    let duration = span(&["duration", "d"]);
+    let deed = match command {
+        "kill" => {
+            let signal = get(&["signal", "s"]).unwrap_or("SIGKILL");
+            let fault = match signal {
+                "SIGKILL" => Fault::Kill { process: NO_PROCESS },
+                "SIGTERM" | "SIGINT" => Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(90) },
+                "SIGSTOP" => Fault::Pause { process: NO_PROCESS },
+                other => return Err((Severity::Notice, format!("{other} makes no server end"))),
+            };
+            Deed::one(fault, whom)
+        }
+        "stop" | "restart" => {
+            let grace = span(&["time", "t"])?.unwrap_or(Span::from_secs(5));
+            let back = command == "restart" || get(&["restart"]).is_some();
+            let delay = if back { duration?.unwrap_or(Span::from_secs(10)) } else { Span::ZERO };
+            match back {
+                true => Deed::one(Fault::Restart { process: NO_PROCESS, grace, delay }, whom).lasting(grace + delay),
+                false => Deed::one(Fault::Stop { process: NO_PROCESS, grace }, whom),
+            }
+        }
+        "rm" => Deed::one(Fault::LoseDisk { process: NO_PROCESS }, whom),
+        "pause" => match duration? {
+            Some(duration) => Deed::one(Fault::Pause { process: NO_PROCESS }, whom).lasting(duration),
+            None => return Err((Severity::Error, "`pumba pause` needs `--duration`".to_owned())),
+        },
+        "stress" => {
+            let fault = Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
+            let deed = Deed::one(fault, whom).lasting(duration?.unwrap_or(Span::from_secs(60)));
+            deed.differs("each input takes 1ms longer on a busy machine")
+        }
+        "exec" | "" => return Err((Severity::Notice, "what it runs inside is not read".to_owned())),
+        _ => {
+            let Some(duration) = duration? else {
+                return Err((Severity::Error, format!("`pumba {command}` needs `--duration`")));
+            };
+            packets(&flags, command, shape, whom)?.lasting(duration)
+        }
+    };
+    Ok(deed)
+}
+
+fn packets(flags: &Flags, command: &str, shape: &str, whom: Whom) -> Result<Deed, (Severity, String)> {
+    let get = |names: &[&str]| names.iter().find_map(|name| flags.get(*name)).map(String::as_str);
+    let wrong = |text: String| (Severity::Error, text);
+    let share = |names: &[&str], otherwise: u32| match get(names) {
+        Some(text) => percent(text).ok_or_else(|| wrong(format!("`--{} {text}`: expected 0 to 100", names[0]))),
+        None => Ok(Share::from_ppm(otherwise * 10_000)),
+    };
+    let peers = |names: &[&str]| -> Vec<String> {
+        get(names).into_iter().flat_map(|text| text.split(',')).map(str::to_owned).collect()
+    };
+    let mut ports = Ports::default();
+    for (names, list) in [(["egress-port", "dst-port"], &mut ports.dst), (["ingress-port", "src-port"], &mut ports.src)]
+    {
+        if let Some(text) = get(&names) {
+            ports::read(text, list).map_err(|text| (Severity::Notice, text))?;
+        }
+    }
+    let route = Route { ports, ..Route::default() };
+    if command == "iptables" {
+        let share = match get(&["probability"]) {
+            Some(text) => fraction(text).ok_or_else(|| wrong(format!("`--probability {text}`: expected 0 to 1")))?,
+            None => match get(&["every"]).and_then(|every| every.parse::<u32>().ok()).filter(|every| *every > 0) {
+                Some(every) => Share::from_ppm(1_000_000 / every),
+                None => Share::ALL,
+            },
+        };
+        let fault =
+            if share == Share::ALL { Fault::cut(route) } else { Fault::Impair { route, netem: Netem::loss(share) } };
+        return Ok(Deed::on(fault, Whom { names: peers(&["source", "s"]), ..Whom::default() }, whom));
+    }
+    let correlated = || -> Result<Correlated, (Severity, String)> {
+        Ok(Correlated { share: share(&["percent", "p"], 0)?, correlation: share(&["correlation", "c"], 0)? })
+    };
+    let ms = |names: &[&str], otherwise: u64| match get(names) {
+        Some(text) => {
+            milliseconds(text).ok_or_else(|| wrong(format!("`--{} {text}`: expected whole milliseconds", names[0])))
+        }
+        None => Ok(Span::from_ms(otherwise)),
+    };
+    let mut remark = None;
+    let netem = match shape {
+        "delay" => {
+            let correlation = share(&["correlation", "c"], 20)?;
+            if get(&["correlation", "c"]).is_none() || get(&["jitter", "j"]).is_none() {
+                remark = Some(
+                    "pumba adds a jitter of 10ms with a correlation of 20% unless you say otherwise: `--jitter 0 --correlation 0`",
+                );
+            }
+            let jitter = ms(&["jitter", "j"], 10)?;
+            let distribution = get(&["distribution"]).unwrap_or_default();
+            let distribution = Distribution::WORDS.iter().find(|(word, _)| *word == distribution).map(|(_, d)| *d);
+            let correlation = if jitter == Span::ZERO { Share::NONE } else { correlation };
+            let distribution = distribution.unwrap_or_default();
+            Netem { delay: ms(&["time", "t"], 100)?, jitter, correlation, distribution, ..Netem::default() }
+        }
+        "loss" => Netem { loss: Loss::Random(correlated()?), ..Netem::default() },
+        "loss-state" => {
+            let [p13, p31, p32, p23, p14] =
+                [("p13", 0), ("p31", 100), ("p32", 0), ("p23", 100), ("p14", 0)].map(|(name, n)| share(&[name], n));
+            Netem { loss: Loss::State { p13: p13?, p31: p31?, p32: p32?, p23: p23?, p14: p14? }, ..Netem::default() }
+        }
+        "loss-gemodel" => {
+            let [p, r, h, k] =
+                [("pg", 0), ("pb", 100), ("one-h", 100), ("one-k", 0)].map(|(name, n)| share(&[name], n));
+            Netem { loss: Loss::GilbertElliott { p: p?, r: r?, one_minus_h: h?, one_minus_k: k? }, ..Netem::default() }
+        }
+        "duplicate" => Netem { duplicate: correlated()?, ..Netem::default() },
+        "corrupt" => Netem { corrupt: correlated()?, ..Netem::default() },
+        _ => {
+            let text = get(&["rate", "r"]).unwrap_or("100kbit");
+            let (rate, _) = tc_rate(text).ok_or_else(|| wrong(format!("`--rate {text}`: expected such as 1mbit")))?;
+            Netem { rate: Some(rate), ..Netem::default() }
+        }
+    };
+    if netem == Netem::default() {
+        return Err((Severity::Error, format!("`pumba netem {shape}` without `--percent` does nothing")));
+    }
+    // Behind `delay`, `-t` is a time.
+    let target: &[&str] = if shape == "delay" { &["target"] } else { &["target", "t"] };
+    let toward = Whom { names: peers(target), ..Whom::default() };
+    let deed = Deed::on(Fault::Impair { route, netem }, whom, toward);
+    Ok(match remark {
+        Some(text) => deed.remark(Severity::Notice, text),
+        None => deed,
+    })
+}

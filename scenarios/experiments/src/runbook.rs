@@ -1,0 +1,283 @@
+//! Drills that teams write down in a form of their own: steps with a command, whom it is for and how long, and thresholds.
+//!
+//! There is no schema. Read are the words that such files share: `fault_injection`, `steps`, `scenarios`, `action`, `target`, `duration`,
+//! checks with `metric` and `threshold`, and whatever else is expected to be `< 30s` or `> 95%`.
+
+use faultline_scenario::expect::{Measure, Severity, Total};
+use faultline_scenario::fault::{Fault, Route};
+use faultline_scenario::netem::{Correlated, Loss, Netem};
+use faultline_scenario::units::show_span;
+use faultline_scenario::yaml::node::{Node, Position, Value};
+use faultline_types::time::Span;
+
+use super::deed::Deed;
+use super::document::{self, Source};
+use super::expected::{self, Wish, Wished};
+use super::shell::Shell;
+use super::step::{Experiment, HERE, NO_PROCESS, ONE_OF, Pick, Severity as Told, Verdict, Whom};
+use super::units::{percent, seconds};
+use super::{Given, Problem};
+
+/// Commands of which a step's `action` may consist.
+const COMMANDS: &[&str] = &[
+    "tc",
+    "iptables",
+    "ip6tables",
+    "nft",
+    "kill",
+    "pkill",
+    "systemctl",
+    "docker",
+    "kubectl",
+    "sudo",
+    "ssh",
+    "blade",
+    "pumba",
+    "fallocate",
+    "dd",
+    "service",
+];
+/// Parts of actions that only look, tell or choose.
+const LOOKS: &[&str] =
+    &["check", "verify", "validate", "monitor", "test", "notify", "backup", "select", "alert", "report"];
+/// Parts of names under which stands how the drill ends.
+const ENDS: &[&str] = &["rollback", "recover", "cleanup", "restore"];
+/// How long something lasts of which the drill does not say it.
+const UNTOLD: Span = Span::from_secs(60);
+
+/// Whether a text may be such a drill.
+pub(super) fn is_mine(text: &str) -> bool {
+    text.contains("fault_injection") || text.contains("chaos_workflow:")
+}
+
+struct Reading<'a> {
+    source: Source<'a>,
+    shell: Shell,
+    wishes: Vec<Wish>,
+    /// Who is meant where a step names nobody.
+    target: String,
+    /// Whether steps end what the drill began.
+    ends: bool,
+}
+
+/// Reads a file.
+pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
+    let (source, shell) = (Source::new(text), Shell::new(given));
+    let mut reading = Reading { source, shell, wishes: Vec::new(), target: HERE.to_owned(), ends: false };
+    let mut title = String::new();
+    for document in document::documents(text)? {
+        let named = |node: &Node| ["scenario", "name"].iter().find_map(|key| node.text(key)).map(str::to_owned);
+        let inner = document.entries().iter().find_map(|(_, value)| named(value));
+        title = named(&document).or(inner).unwrap_or(title);
+        reading.look(&document);
+    }
+    let Reading { mut source, shell, wishes, .. } = reading;
+    doubt(&mut source, &wishes);
+    let Experiment { steps, hits, lasts, .. } = shell.finish();
+    Ok(Experiment { title, steps: [source.steps, steps].concat(), hits, wishes, lasts }.tidy())
+}
+
+/// Says so where one threshold leaves no room for another.
+fn doubt(source: &mut Source<'_>, wishes: &[Wish]) {
+    let most = |total: Total| {
+        wishes.iter().find_map(|wish| match &wish.what {
+            Wished::Check(check) if check.what == Measure::Total(total) => Some((wish.line, check.bound.max)),
+            _ => None,
+        })
+    };
+    if let (Some((_, election)), Some((line, outage))) = (most(Total::FailoverTime), most(Total::Unavailability))
+        && outage < election
+    {
+        let (outage, election) = (show_span(Span::from_ns(outage)), show_span(Span::from_ns(election)));
+        let text = format!(
+            "nobody is served while a leader is elected: {outage} can hardly hold where that may take {election}"
+        );
+        source.warn(Position { line, column: 1 }, text);
+    }
+}
+
+/// Whether a value says what something has to be, as `< 30s` does.
+fn is_threshold(text: &str) -> bool {
+    let bound = text.trim_start_matches(['<', '>', '=']);
+    // `<name>` is to be filled in.
+    bound.len() < text.len() && !bound.trim().is_empty() && !bound.ends_with('>')
+}
+
+impl Reading<'_> {
+    /// Finds steps and checks, in the order of the file.
+    fn look(&mut self, node: &Node) {
+        let outside = (self.target.clone(), self.ends);
+        if let Some(target) = ["target_component", "target"].iter().find_map(|key| node.text(key)) {
+            target.clone_into(&mut self.target);
+        }
+        if node.text("target_selection").is_some_and(|how| how.contains("random")) {
+            self.choose_one();
+        }
+        for (key, value) in node.entries() {
+            self.ends = outside.1 || ENDS.iter().any(|word| key.name.contains(word));
+            match (key.name.as_str(), &value.value) {
+                ("steps" | "scenarios" | "rollback_procedure" | "fault_injection_methods", Value::List(steps)) => {
+                    steps.iter().for_each(|step| self.step(step));
+                }
+                ("kill_command" | "command", Value::Scalar(command)) => {
+                    self.shell.at(&self.target, value.at.line, command);
+                }
+                ("metric", _) => {
+                    let (operator, bound) = (node.text("operator"), node.text("value"));
+                    let both = format!("{} {}", operator.unwrap_or_default(), bound.unwrap_or_default());
+                    let threshold = node.text("threshold").map_or(both, str::to_owned);
+                    self.check(node, node.at, value.scalar().unwrap_or_default(), &threshold);
+                }
+                ("threshold", _) if node.get("metric").is_some() => {}
+                ("observation", Value::Map(_)) => {
+                    self.shell.wait(value.text("duration").and_then(seconds).unwrap_or_default());
+                    self.look(value);
+                }
+                (name, Value::Scalar(text)) if is_threshold(text) => {
+                    // `{name: election_time, expected: "< 30s"}`, or `election_time: "< 30s"`
+                    let metric = node.text("name").filter(|_| matches!(name, "expected" | "threshold")).unwrap_or(name);
+                    self.check(node, value.at, metric, text);
+                }
+                ("no_data_loss", _) => self.check(node, value.at, &key.name, "= 100%"),
+                (_, Value::List(nodes)) => nodes.iter().for_each(|node| self.look(node)),
+                (_, Value::Map(_)) => self.look(value),
+                _ => {}
+            }
+        }
+        (self.target, self.ends) = outside;
+    }
+
+    /// From now on one of those is meant who were.
+    fn choose_one(&mut self) {
+        if self.target != HERE && !self.target.starts_with(ONE_OF) {
+            self.target.insert_str(0, ONE_OF);
+        }
+    }
+
+    /// `leader_election_time` has to be `< 30s`.
+    fn check(&mut self, node: &Node, at: Position, metric: &str, threshold: &str) {
+        // A drill that says what is critical says so of everything that is.
+        let is_mild = node.text("critical").is_some_and(|text| text.eq_ignore_ascii_case("false"));
+        let severity = if is_mild { Severity::Warning } else { Severity::Critical };
+        match expected::wish(metric, threshold, severity, at.line) {
+            Ok(wish) => {
+                self.source.step(at, format!("{metric} {threshold}"), Verdict::Taken);
+                self.wishes.push(wish);
+            }
+            Err(why) => self.source.step(at, format!("{metric} {threshold}"), Verdict::Refused(why)),
+        }
+    }
+
+    fn step(&mut self, step: &Node) {
+        let field = |name: &str| step.text(name).or_else(|| step.get("config").and_then(|config| config.text(name)));
+        if let Some(delay) = field("wait").or_else(|| step.text("delay")).and_then(seconds) {
+            self.shell.wait(delay);
+        }
+        let length = field("duration").and_then(seconds);
+        let line = step.at.line;
+        let action = field("action").or_else(|| field("command")).or_else(|| field("method")).or(step.scalar());
+        let action = action.unwrap_or_default().to_owned();
+        let target = field("target").map_or_else(|| self.target.clone(), str::to_owned);
+        let first = action.split_whitespace().next().unwrap_or_default();
+        if COMMANDS.contains(&first) {
+            self.shell.at(&target, line, &action);
+            if let Some(length) = length {
+                // What lasts so long is undone, whether the drill says how or not.
+                self.shell.wait(length);
+                self.shell.undo_all(line);
+            }
+            return;
+        }
+        let words = step.text("name").unwrap_or(&action);
+        let only_looks = LOOKS.iter().any(|word| action.contains(word));
+        let fault = if only_looks || self.ends { None } else { fault(step.get("config"), &action, &target) };
+        if let Some((fault, whom)) = fault {
+            let happens_once = matches!(fault, Fault::Kill { .. }) && !action.contains("failure");
+            let lasts = if happens_once { Span::ZERO } else { length.unwrap_or(UNTOLD) };
+            let deed = Deed::one(fault, whom).lasting(lasts);
+            let deed = match (happens_once, length) {
+                (true, Some(_)) => {
+                    deed.remark(Told::Warning, format!("`duration` has no effect here: `{action}` happens once"))
+                }
+                (false, None) => deed.differs("nothing says how long it lasts: a minute is assumed"),
+                _ => deed,
+            };
+            self.shell.deed(line, words, "runbook", Ok(deed));
+            self.shell.wait(length.unwrap_or(lasts));
+            return;
+        }
+        if let Some(config) = step.get("config") {
+            self.look(config);
+        }
+        if let Some(length) = length {
+            self.shell.wait(length);
+        }
+        if only_looks {
+            if action.contains("select") {
+                self.choose_one();
+            }
+            self.source.step(step.at, action, Verdict::Aside);
+        } else if self.ends && !action.is_empty() {
+            self.shell.undo_all(line);
+            self.source.step(step.at, action, Verdict::Taken);
+        } else if !action.is_empty() {
+            let why = "it is a name of your own: write the command that it stands for";
+            self.source.step(step.at, action, Verdict::Refused(why.to_owned()));
+        }
+    }
+}
+
+/// `{delay: 500ms, jitter: 100ms}`, `{loss: 30%}`, `{action: pod-kill, selector: ...}`, `network_isolation`
+fn fault(config: Option<&Node>, action: &str, target: &str) -> Option<(Fault, Whom)> {
+    let text = |name: &str| config.and_then(|config| config.text(name));
+    let span = |name: &str| text(name).and_then(seconds).unwrap_or_default();
+    let share = |name: &str| text(name).and_then(percent).unwrap_or_default();
+    let selector = config.and_then(|config| config.get("selector"));
+    let selector = selector.and_then(|selector| selector.text("label").or_else(|| selector.text("labels")));
+    let number = text("value").and_then(|value| value.parse().ok()).unwrap_or(1);
+    let pick = match text("mode") {
+        Some("one") => Pick::Some(1),
+        Some("fixed") => Pick::Some(number),
+        Some("fixed-percent") => Pick::Percent(number),
+        _ => Pick::All,
+    };
+    let whom = Whom { names: vec![selector.unwrap_or(target).to_owned()], program: None, pick };
+    if action == "pod-kill" || action == "pod-failure" {
+        return Some((Fault::Kill { process: NO_PROCESS }, whom));
+    }
+    let route = Route::default();
+    if action.contains("drop") || action.contains("isolat") {
+        return Some((Fault::cut(Route { both_ways: true, ..route }), whom));
+    }
+    if action.contains("exhaust") {
+        return Some((Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) }, whom));
+    }
+    let correlation = share("correlation");
+    let netem = if text("delay").is_some() {
+        Netem { delay: span("delay"), jitter: span("jitter"), correlation, ..Netem::default() }
+    } else {
+        Netem { loss: Loss::Random(Correlated { share: share("loss"), correlation }), ..Netem::default() }
+    };
+    (netem != Netem::default()).then_some((Fault::Impair { route, netem }, whom))
+}
+
+#[test]
+fn a_drill_of_ones_own_is_read_by_its_words() {
+    let text = "\
+isolation:
+  scenario: \"a broker is alone\"
+  fault_injection:
+    steps:
+      - {step: pick, action: select_a_broker}
+      - {step: cut, action: \"iptables -A INPUT -j DROP && iptables -A OUTPUT -j DROP\", target: broker1, duration: 10m}
+      - {step: tell, action: inform_everybody}
+  steady_state_checks:
+    - {check: x, metric: leader_election_time, threshold: \"< 30s\"}
+    - {check: y, metric: remaining_workers_utilization, threshold: \"< 90%\"}
+";
+    let found = read(text, &Given::default()).unwrap();
+    assert_eq!((found.title.as_str(), found.hits.len(), found.wishes.len()), ("a broker is alone", 2, 1), "{found:?}");
+    assert!(found.hits.iter().all(|hit| hit.until == Some(Span::from_secs(600)) && hit.line == 6), "{found:?}");
+    let refused = found.steps.iter().filter(|step| matches!(step.verdict, Verdict::Refused(_))).count();
+    assert_eq!(refused, 2, "{found:?}");
+}

@@ -1,0 +1,348 @@
+//! Who carries out a command, where, and when.
+
+use faultline_types::time::Span;
+
+use super::run::{Leave, is_name};
+use super::{Done, Refusal, Result, Shell, container, disk, iptables, kubectl, machine, nft, process, tc, tools};
+use crate::netem::variable;
+use crate::units::seconds;
+
+/// Commands by which a file is known as a script.
+pub(super) const KNOWN: &[&str] = &[
+    "tc",
+    "iptables",
+    "ip6tables",
+    "nft",
+    "docker",
+    "docker-compose",
+    "podman",
+    "kubectl",
+    "systemctl",
+    "pkill",
+    "kill",
+    "killall",
+    "fallocate",
+    "dd",
+    "ssh",
+    "sleep",
+    "nsenter",
+    "ip",
+    "blade",
+    "pumba",
+    "toxiproxy-cli",
+    "chaosd",
+    "oc",
+];
+
+/// How long a pause is taken to last that the script does not tell.
+const UNKNOWN_PAUSE: Span = Span::from_secs(60);
+
+/// Where the command runs that stands behind another one, and its first word.
+struct Place {
+    name: String,
+    rest: usize,
+}
+
+impl Shell {
+    /// Carries out one command.
+    pub(super) fn command(&mut self, line: usize, words: &[String]) -> Result {
+        let Some(name) = words.first() else { return Ok(Done::Aside) };
+        let name = name.rsplit('/').next().unwrap_or(name);
+        let rest = &words[1..];
+        match name {
+            "sudo" | "doas" => self.behind_options(line, rest, &["-u", "-g", "-U", "-C", "-h", "-p"]),
+            "nohup" | "time" | "exec" | "command" | "builtin" | "setsid" | "env" | "stdbuf" | "nice" | "ionice"
+            | "chrt" | "flock" | "then" | "do" | "else" | "busybox" => {
+                self.behind_options(line, rest, &["-n", "-c", "-u"])
+            }
+            "timeout" => {
+                let at = rest.iter().position(|word| seconds(word).is_some()).map_or(rest.len(), |at| at + 1);
+                self.command(line, &rest[at..])
+            }
+            "bash" | "sh" | "zsh" | "ash" | "dash" => self.script(line, rest),
+            "source" | "." => self.read_in(line, rest),
+            "eval" => self.inner(line, &rest.join(" ")),
+            "ssh" | "docker" | "podman" | "nerdctl" | "kubectl" | "oc" | "k" | "nsenter" | "ip" | "lxc-attach"
+            | "vagrant"
+                if place(name, rest).is_some() =>
+            {
+                let Some(place) = place(name, rest) else { return Ok(Done::Aside) };
+                self.elsewhere(line, place, rest)
+            }
+            "sleep" => self.sleep(rest),
+            "wait" => {
+                self.wait_for_all();
+                Ok(Done::Aside)
+            }
+            "exit" | "return" => {
+                self.ended = name == "exit" || self.depth == 0;
+                self.leaves = Some(Leave::Function).filter(|_| !self.ended);
+                Ok(Done::Aside)
+            }
+            "break" | "continue" => {
+                let leaves = if name == "break" { Leave::Loop } else { Leave::Round };
+                self.leaves = Some(leaves).filter(|_| self.loops > 0);
+                Ok(Done::Aside)
+            }
+            "read" | "mapfile" | "readarray" => Ok(self.read(name, rest)),
+            "trap" => {
+                let at_end = rest.iter().skip(1).any(|signal| matches!(signal.as_str(), "EXIT" | "0"));
+                if let (true, Some(text)) = (at_end, rest.first().filter(|text| !text.starts_with('-'))) {
+                    self.at_exit = Some((line, text.clone()));
+                }
+                Ok(Done::Aside)
+            }
+            "export" | "local" | "readonly" | "declare" | "typeset" => {
+                if name != "export" && name != "readonly" && !rest.iter().any(|word| word == "-g") {
+                    let names = rest.iter().filter_map(|word| word.split('=').next()).filter(|name| is_name(name));
+                    names.for_each(|name| self.variables.make_local(name));
+                }
+                for (name, value) in rest.iter().filter_map(|word| word.split_once('=')) {
+                    self.variables.set(name, value.to_owned());
+                    self.ask(line, value);
+                }
+                Ok(Done::Aside)
+            }
+            "let" => {
+                self.count_up(&rest.join(" "));
+                Ok(Done::Aside)
+            }
+            "shift" => {
+                let count = rest.first().and_then(|n| n.parse().ok()).unwrap_or(1).min(self.variables.arguments.len());
+                self.variables.arguments.drain(..count);
+                Ok(Done::Aside)
+            }
+            "tc" => tc::run(self, line, rest),
+            "iptables" | "ip6tables" | "iptables-legacy" | "iptables-nft" => iptables::run(self, line, name, rest),
+            "nft" => nft::run(self, line, rest),
+            "kill" | "pkill" | "killall" | "skill" => process::kill(self, line, name, rest),
+            "systemctl" | "service" | "supervisorctl" | "rc-service" | "initctl" | "sv" => {
+                process::service(self, line, name, rest)
+            }
+            "docker" | "podman" | "nerdctl" | "docker-compose" => container::run(self, line, name, rest),
+            "kubectl" | "oc" | "k" => kubectl::run(self, line, rest),
+            "fallocate" | "dd" | "rm" | "truncate" | "echo" | "printf" | "fsfreeze" | "stress" | "stress-ng"
+            | "head" | "cat" | "yes" => disk::run(self, line, name, rest),
+            "ip" | "ifconfig" | "ifdown" | "ifup" | "route" | "date" | "timedatectl" | "chronyc" | "ntpdate"
+            | "hwclock" | "reboot" | "poweroff" | "halt" | "shutdown" | "nmcli" | "tcpkill" | "ss" => {
+                machine::run(self, line, name, rest)
+            }
+            _ if name.contains("kafka-server-") || name.contains("zookeeper-server-") || name.contains("zkServer") => {
+                process::own_script(self, line, name, rest)
+            }
+            _ if name.contains("zkCli") || name.contains("zookeeper-shell") => {
+                process::zookeeper_shell(self, line, rest)
+            }
+            "blade" => tools::blade(self, line, rest),
+            "pumba" => tools::pumba(self, line, rest),
+            "toxiproxy-cli" => tools::toxiproxy(self, line, rest),
+            "curl" => tools::curl(self, line, rest),
+            "firewall-cmd" | "ufw" => Err(Refusal::unmodelled(format!(
+                "`{name}` is not read; say the same with `iptables` or `nft`. Stopping a firewall is no cut"
+            ))),
+            _ if name.starts_with("kafka-metadata-shell") => match option(rest, &["--bootstrap-server"]) {
+                Some(_) => Err("`kafka-metadata-shell` asks no server: it reads a file (`--snapshot`). Who the controller is says \
+                                `kafka-metadata-quorum.sh --bootstrap-server HOST:9092 describe --status`"
+                    .into()),
+                None => Ok(Done::Aside),
+            },
+            _ if self.is_other_script(&words[0]) => self.other_script(line, words),
+            _ => tools::unknown(self, line, name, rest),
+        }
+    }
+
+    /// What stands behind the options of a command such as `sudo`, and behind settings of variables.
+    fn behind_options(&mut self, line: usize, words: &[String], with_value: &[&str]) -> Result {
+        let mut at = 0;
+        while let Some(word) = words.get(at) {
+            if with_value.contains(&word.as_str()) {
+                at += 2;
+            } else if word.starts_with('-') || word.split_once('=').is_some_and(|(name, _)| super::run::is_name(name)) {
+                at += 1;
+            } else {
+                break;
+            }
+        }
+        let rest = words.get(at..).unwrap_or_default();
+        if let Some(body) = rest.first().and_then(|name| self.functions.get(name)).cloned() {
+            self.run_all(&body);
+            return Ok(Done::Aside);
+        }
+        self.command(line, rest)
+    }
+
+    /// `bash -c TEXT`, or with a text behind `<<`.
+    fn script(&mut self, line: usize, words: &[String]) -> Result {
+        if let Some(text) = behind(words, "<<") {
+            return self.inner(line + 1, text);
+        }
+        let is_command = |word: &String| word.starts_with('-') && !word.starts_with("--") && word.ends_with('c');
+        match words.iter().position(is_command).and_then(|at| words.get(at + 1)) {
+            Some(text) => self.inner(line, text),
+            None => match words.iter().find(|word| !word.starts_with('-')) {
+                Some(file) => {
+                    let at = words.iter().position(|word| word == file).unwrap_or_default();
+                    self.other_script(line, &words[at..])
+                }
+                None => Ok(Done::Aside),
+            },
+        }
+    }
+
+    fn inner(&mut self, line: usize, text: &str) -> Result {
+        self.run_text(text, line)?;
+        Ok(Done::Aside)
+    }
+
+    fn elsewhere(&mut self, line: usize, place: Place, words: &[String]) -> Result {
+        let before = std::mem::replace(&mut self.here, place.name);
+        let rest = words.get(place.rest..).unwrap_or_default();
+        let done = match behind(rest, "<<").or_else(|| behind(words, "<<")) {
+            Some(text) => self.inner(line + 1, text),
+            // A whole command in quotes is one word.
+            None if rest.len() == 1 => self.inner(line, &rest[0]),
+            None => self.command(line, rest),
+        };
+        self.here = before;
+        done
+    }
+
+    fn sleep(&mut self, words: &[String]) -> Result {
+        let mut all = Span::ZERO;
+        for word in words.iter().take_while(|word| !matches!(word.as_str(), ">" | "<<")) {
+            // `sleep 1d` is as long as anybody wants to look at.
+            if word == "infinity" || word.ends_with('d') {
+                return Ok(Done::Aside);
+            }
+            match seconds(word) {
+                Some(span) => all += span,
+                None if word.contains('$') => {
+                    all += UNKNOWN_PAUSE;
+                    let (name, value) = (variable(word), if word.starts_with("$((") { "VALUE" } else { "SECONDS" });
+                    self.differs(format!(
+                        "nothing says how long `{word}` is: a minute is assumed; `--set {name}={value}` says it",
+                    ));
+                }
+                None => return Err(format!("`sleep {word}`: expected seconds, or a number with s, m or h").into()),
+            }
+        }
+        self.timeline.wait(all);
+        Ok(Done::Taken)
+    }
+
+    /// `i++`, `i += 1`, `i = i + 1`.
+    fn count_up(&mut self, text: &str) {
+        let name: String = text.trim().chars().take_while(|c| c.is_ascii_alphanumeric() || *c == '_').collect();
+        let rest = text.trim()[name.len()..].trim();
+        let sum = match (rest, rest.strip_prefix("+="), rest.strip_prefix("-="), rest.strip_prefix('=')) {
+            ("++", ..) => format!("{name}+1"),
+            ("--", ..) => format!("{name}-1"),
+            (_, Some(by), ..) => format!("{name}+{by}"),
+            (_, _, Some(by), _) => format!("{name}-{by}"),
+            (.., Some(sum)) => sum.to_owned(),
+            _ => return,
+        };
+        let value = self.variables.text(&[faultline_shell::lex::Part::Arithmetic(sum)]);
+        self.variables.set(&name, value);
+    }
+}
+
+/// The word behind another one.
+pub(super) fn behind<'a>(words: &'a [String], word: &str) -> Option<&'a str> {
+    let at = words.iter().position(|other| other == word)?;
+    words.get(at + 1).map(String::as_str)
+}
+
+/// The value of an option, as `--name VALUE`, `--name=VALUE` or `-nVALUE`.
+pub(super) fn option<'a>(words: &'a [String], names: &[&str]) -> Option<&'a str> {
+    words.iter().enumerate().find_map(|(at, word)| {
+        if names.contains(&word.as_str()) {
+            return words.get(at + 1).map(String::as_str);
+        }
+        let (name, value) = word.split_once('=')?;
+        names.contains(&name).then_some(value)
+    })
+}
+
+/// Words that are neither options nor values of these options.
+pub(super) fn operands<'a>(words: &'a [String], with_value: &[&str]) -> Vec<&'a str> {
+    let mut operands = Vec::new();
+    let mut words = words.iter().take_while(|word| !matches!(word.as_str(), ">" | "<<"));
+    while let Some(word) = words.next() {
+        if with_value.contains(&word.as_str()) {
+            words.next();
+        } else if !word.starts_with('-') {
+            operands.push(word.as_str());
+        }
+    }
+    operands
+}
+
+/// Where the command that stands behind runs: in another machine, container or pod.
+fn place(name: &str, words: &[String]) -> Option<Place> {
+    let from = |start: usize, with_value: &[&str]| -> Option<usize> {
+        let mut at = start;
+        while let Some(word) = words.get(at) {
+            if with_value.contains(&word.as_str()) {
+                at += 2;
+            } else if word.starts_with('-') && word.len() > 1 {
+                at += 1;
+            } else {
+                return Some(at);
+            }
+        }
+        None
+    };
+    let first = words.first().map(String::as_str);
+    match name {
+        "ssh" => {
+            let at =
+                from(0, &["-i", "-p", "-o", "-l", "-F", "-J", "-L", "-R", "-D", "-b", "-c", "-E", "-m", "-S", "-W"])?;
+            let host = process::meant(words[at].rsplit('@').next().unwrap_or_default());
+            let is_command = words.len() > at + 1;
+            let rest = from(at + 1, &[]).unwrap_or(words.len());
+            is_command.then_some(Place { name: host, rest })
+        }
+        "vagrant" if first == Some("ssh") => {
+            let at = words.iter().position(|word| word == "-c")?;
+            Some(Place { name: words.get(1)?.clone(), rest: at + 1 })
+        }
+        "docker" | "podman" | "nerdctl" => {
+            let start = match first {
+                Some("exec") => 1,
+                Some("compose" | "container") if words.get(1).is_some_and(|word| word == "exec") => 2,
+                _ => return None,
+            };
+            let at = from(start, &["-u", "--user", "-e", "--env", "-w", "--workdir"])?;
+            Some(Place { name: process::meant(&words[at]), rest: at + 1 })
+        }
+        "kubectl" | "oc" | "k" => {
+            let at = from(0, &["-n", "--namespace", "--context", "--kubeconfig"])?;
+            if words[at] != "exec" {
+                return None;
+            }
+            let at = from(at + 1, &["-n", "--namespace", "-c", "--container"])?;
+            let rest = match words.iter().position(|word| word == "--") {
+                Some(dashes) => dashes + 1,
+                None => from(at + 1, &["-n", "--namespace", "-c", "--container"])?,
+            };
+            Some(Place { name: kubectl::pod(&words[at]), rest })
+        }
+        "nsenter" => {
+            let target = option(words, &["-t", "--target"]);
+            let net = words.iter().find_map(|word| word.strip_prefix("--net=").or_else(|| word.strip_prefix("-n/")));
+            let at = from(0, &["-t", "--target", "-S", "-G"])?;
+            let named = target.or(net).unwrap_or_default();
+            Some(Place { name: process::owner(named).unwrap_or_else(|| named.to_owned()), rest: at })
+        }
+        "ip" if first == Some("netns") && words.get(1).is_some_and(|word| word == "exec") => {
+            Some(Place { name: words.get(2)?.clone(), rest: 3 })
+        }
+        "lxc-attach" => {
+            let host = option(words, &["-n", "--name"])?.to_owned();
+            let rest = words.iter().position(|word| word == "--").map_or(words.len(), |at| at + 1);
+            Some(Place { name: host, rest })
+        }
+        _ => None,
+    }
+}

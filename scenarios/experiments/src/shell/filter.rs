@@ -1,0 +1,174 @@
+//! What a machine's packet filter does, whichever tool wrote its rules.
+
+use faultline_scenario::fault::{Fault, LostRoute, Mode, Ports, Route};
+use faultline_scenario::netem::Netem;
+use faultline_scenario::units::Share;
+
+use super::expand::Variables;
+use crate::step::Whom;
+use crate::timeline::Effect;
+
+/// Deepest jumps from chain to chain.
+const MAX_JUMPS: usize = 16;
+/// Most rules that a packet meets.
+const MAX_RULES: usize = 10_000;
+
+/// The rules of a machine, in order.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Filter {
+    pub rules: Vec<Rule>,
+    /// Chains whose last word is to drop.
+    pub closed: Vec<String>,
+}
+
+/// A rule.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Rule {
+    /// `INPUT`, `OUTPUT`, `FORWARD` or one of somebody's own.
+    pub chain: String,
+    /// How it is written, so that it can be found again.
+    pub text: String,
+    pub matches: Matches,
+    pub verdict: Verdict,
+    pub line: usize,
+}
+
+/// Which packets a rule means.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Matches {
+    pub source: Vec<String>,
+    pub destination: Vec<String>,
+    pub ports: Ports,
+    /// This share of them, by chance.
+    pub share: Option<Share>,
+    /// Those that begin a connection.
+    pub new_only: bool,
+    /// Those of connections that are there.
+    pub established: bool,
+    /// Those that are larger.
+    pub above: Option<u32>,
+}
+
+/// What becomes of the packets.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Verdict {
+    Accept,
+    Drop,
+    /// An ICMP message goes back.
+    Reject,
+    /// A RST goes back.
+    Reset,
+    Jump(String),
+    /// Nothing that matters here.
+    Pass,
+}
+
+impl Filter {
+    /// The rule that is written so.
+    pub(super) fn find(&self, chain: &str, text: &str) -> Option<usize> {
+        self.rules.iter().position(|rule| rule.chain == chain && rule.text == text)
+    }
+
+    /// What all rules together do on the machine `here`.
+    pub(super) fn effects(&self, here: &str, variables: &Variables) -> Vec<Effect> {
+        let mut effects = Vec::new();
+        for hook in ["INPUT", "OUTPUT", "FORWARD"] {
+            let mut reading = Reading {
+                filter: self,
+                here,
+                variables,
+                hook,
+                effects: &mut effects,
+                spared: Vec::new(),
+                over: false,
+                left: MAX_RULES,
+            };
+            reading.chain(hook, 0);
+            if self.closed.iter().any(|chain| chain == hook) && !reading.over {
+                reading.hit(&Matches::default(), &Verdict::Drop);
+            }
+        }
+        effects
+    }
+}
+
+struct Reading<'a> {
+    filter: &'a Filter,
+    here: &'a str,
+    /// Receives the limits that are reached.
+    variables: &'a Variables,
+    hook: &'a str,
+    effects: &'a mut Vec<Effect>,
+    /// What was accepted further up.
+    spared: Vec<&'a Matches>,
+    /// Nothing gets past a rule that means everything.
+    over: bool,
+    /// Rules that are still looked at: chains may jump to one another.
+    left: usize,
+}
+
+impl<'a> Reading<'a> {
+    fn chain(&mut self, chain: &str, depth: usize) {
+        let filter = self.filter;
+        for rule in filter.rules.iter().filter(|rule| rule.chain == chain) {
+            if self.over {
+                return;
+            }
+            if self.left == 0 {
+                return self
+                    .variables
+                    .give_up(format_args!("only the first {MAX_RULES} packet filter rules are followed"));
+            }
+            self.left -= 1;
+            match &rule.verdict {
+                Verdict::Pass => {}
+                Verdict::Accept => {
+                    self.over |= rule.matches == Matches::default();
+                    self.spared.push(&rule.matches);
+                }
+                Verdict::Jump(chain) if depth < MAX_JUMPS => self.chain(chain, depth + 1),
+                Verdict::Jump(_) => {
+                    self.variables.give_up(format_args!("chains nested more than {MAX_JUMPS} deep are not followed"));
+                }
+                verdict => {
+                    self.hit(&rule.matches, verdict);
+                    self.over |= rule.matches == Matches::default();
+                }
+            }
+        }
+    }
+
+    fn hit(&mut self, matches: &Matches, verdict: &Verdict) {
+        if self.spared.contains(&matches) {
+            return;
+        }
+        let spares_established = self.spared.iter().any(|spared| spared.established);
+        if matches.established && spares_established {
+            return;
+        }
+        let whom = |names: &[String]| Whom { names: names.to_vec(), ..Whom::default() };
+        let here = Whom::named(self.here);
+        let (from, to) = match self.hook {
+            "INPUT" => (whom(&matches.source), here),
+            "OUTPUT" => (here, whom(&matches.destination)),
+            _ => (whom(&matches.source), whom(&matches.destination)),
+        };
+        let route = Route { ports: matches.ports.clone(), ..Route::default() };
+        let new_only = matches.new_only || spares_established;
+        let fault = match verdict {
+            Verdict::Reset if new_only => Fault::Cut { route, mode: Mode::Refuse },
+            Verdict::Reset => Fault::Cut { route, mode: Mode::Reset },
+            Verdict::Reject => Fault::RouteLost { route, kind: LostRoute::Unreachable },
+            _ if matches.above.is_some() => Fault::MtuHole { route, above: matches.above.unwrap_or_default() },
+            _ if matches.share.is_some_and(|share| share < Share::ALL) => {
+                Fault::Impair { route, netem: Netem::loss(matches.share.unwrap_or_default()) }
+            }
+            _ if new_only => Fault::Cut { route, mode: Mode::NewOnly },
+            _ => Fault::Cut { route, mode: Mode::Silent },
+        };
+        let effect = Effect { fault, whom: from, toward: to };
+        if !self.effects.contains(&effect) {
+            self.effects.push(effect);
+        }
+    }
+}

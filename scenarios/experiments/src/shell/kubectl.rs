@@ -1,0 +1,157 @@
+//! `kubectl`.
+
+use faultline_scenario::fault::Fault;
+use faultline_types::time::Span;
+
+use super::command::{operands, option};
+use super::process::{down, up};
+use super::{Done, Refusal, Result, Shell, manifest};
+use crate::called::is_kafkas;
+use crate::step::{NO_PROCESS, Whom};
+use crate::timeline::Effect;
+use crate::units::seconds;
+
+/// How long Kubernetes waits before it kills (`terminationGracePeriodSeconds`).
+const GRACE: Span = Span::from_secs(30);
+
+/// Carries out a command.
+pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
+    let with_value = [
+        "-n",
+        "--namespace",
+        "-l",
+        "--selector",
+        "--context",
+        "--kubeconfig",
+        "-f",
+        "--filename",
+        "-o",
+        "--output",
+        "-c",
+        "--container",
+        "--grace-period",
+        "--timeout",
+        "--replicas",
+        "--field-selector",
+        "-p",
+        "--patch",
+        "--type",
+    ];
+    let found = operands(words, &with_value);
+    let (verb, rest) = found.split_first().map_or(("", &[][..]), |(verb, rest)| (*verb, rest));
+    match verb {
+        "delete" => delete(shell, line, words, rest),
+        "drain" => {
+            let node = rest.first().ok_or("`kubectl drain` of which node?")?;
+            let whom = Whom::named(format!("node/{node}"));
+            let fault = Fault::Stop { process: NO_PROCESS, grace: GRACE };
+            shell.differs("pods that are bound to the node's disk stay down until `uncordon`; the others would come back elsewhere");
+            down(shell, line, Effect { fault, whom, toward: Whom::default() }, false);
+            Ok(Done::Taken)
+        }
+        "uncordon" => {
+            let node = rest.first().ok_or("`kubectl uncordon` of which node?")?;
+            up(shell, line, &Whom::named(format!("node/{node}")));
+            Ok(Done::Taken)
+        }
+        "cordon" | "taint" => Err(Refusal::unmodelled(
+            "it keeps new pods off a node and harms none that runs; what a pod does that has no place is a `stop`",
+        )),
+        "scale" => scale(shell, line, words, rest),
+        "rollout" if rest.first() == Some(&"restart") => {
+            let whom = Whom::named(rest.get(1..).unwrap_or_default().join("/"));
+            let fault = Fault::Restart { process: NO_PROCESS, grace: GRACE, delay: Span::ZERO };
+            shell.differs(
+                "all pods restart at once, not one after the other; `every: 1m` in the scenario file spreads them",
+            );
+            shell.timeline.once(Effect { fault, whom, toward: Whom::default() }, GRACE, line);
+            Ok(Done::Taken)
+        }
+        "apply" | "create" | "replace" => manifest::apply(shell, line, words),
+        "run" => {
+            shell.own_pods.extend(rest.first().map(|name| (*name).to_owned()));
+            Ok(Done::Aside)
+        }
+        "patch" | "set" if words.iter().any(|word| word.contains("containers") || word == "image" || word == "env") => {
+            let why = "pods start anew with other containers: what those do nobody knows here; a `restart` is the same without them";
+            Err(Refusal::unmodelled(why))
+        }
+        _ => Ok(Done::Aside),
+    }
+}
+
+/// The pods that a command means: `pod/NAME`, or labels.
+fn pods(words: &[String], names: &[&str]) -> Whom {
+    if let Some(labels) = option(words, &["-l", "--selector"]) {
+        return Whom::named(labels);
+    }
+    Whom { names: names.iter().map(|name| pod(name)).collect(), ..Whom::default() }
+}
+
+/// A pod by its name, or by the command that finds it.
+pub(super) fn pod(name: &str) -> String {
+    let name = name.strip_prefix("pod/").unwrap_or(name);
+    let found = super::leader::holder(name).or_else(|| super::process::owner(name));
+    let found = found.or_else(|| super::process::listed(name));
+    found.unwrap_or_else(|| format!("pod/{name}"))
+}
+
+fn delete(shell: &mut Shell, line: usize, words: &[String], rest: &[&str]) -> Result {
+    if let Some(done) = manifest::delete(shell, line, words, rest) {
+        return done;
+    }
+    let Some((kind, names)) = rest.split_first() else { return Ok(Done::Aside) };
+    let (kind, names) = match kind.split_once('/') {
+        // `$(kubectl get pods -o name)` says itself what it is.
+        _ if kind.starts_with('$') => ("pod", rest.to_vec()),
+        Some((kind, name)) => (kind, vec![name]),
+        None => (*kind, names.to_vec()),
+    };
+    match kind {
+        "pod" | "pods" | "po" => {}
+        "node" | "nodes" => return Err(Refusal::unmodelled("the node only leaves the list; its pods run on")),
+        _ => return Ok(Done::Aside),
+    }
+    let grace = match option(words, &["--grace-period"]) {
+        Some("-1") => GRACE,
+        Some(text) => seconds(text).ok_or_else(|| format!("`--grace-period {text}`: expected seconds"))?,
+        None => GRACE,
+    };
+    let force = words.iter().any(|word| word == "--force" || word == "--now")
+        && option(words, &["--grace-period"]) != Some("-1");
+    if names.is_empty() && option(words, &["-l", "--selector"]).is_none() {
+        let all = words.iter().any(|word| word == "--all");
+        if !all {
+            return Err("`kubectl delete pod` of which pod? a name or `-l app=kafka` is missing".into());
+        }
+    }
+    // What may be there from before is cleaned away.
+    let is_clean_up = words.iter().any(|word| word.starts_with("--ignore-not-found"));
+    let is_own = |name: &&str| shell.own_pods.contains(*name) || is_clean_up && !is_kafkas(name);
+    if !names.is_empty() && names.iter().all(is_own) {
+        return Ok(Done::Aside);
+    }
+    let whom = pods(words, &names);
+    let effect = |fault| Effect { fault, whom, toward: Whom::default() };
+    if grace == Span::ZERO || (force && option(words, &["--grace-period"]).is_none()) {
+        down(shell, line, effect(Fault::Kill { process: NO_PROCESS }), true);
+    } else {
+        let fault = Fault::Restart { process: NO_PROCESS, grace, delay: Span::ZERO };
+        shell.timeline.once(effect(fault), grace, line);
+    }
+    Ok(Done::Taken)
+}
+
+fn scale(shell: &mut Shell, line: usize, words: &[String], rest: &[&str]) -> Result {
+    let replicas = option(words, &["--replicas"]).ok_or("`kubectl scale` needs `--replicas=N`")?;
+    let name = rest.last().copied().unwrap_or_default();
+    let whom = Whom::named(name.rsplit('/').next().unwrap_or_default());
+    match replicas {
+        "0" => {
+            let fault = Fault::Stop { process: NO_PROCESS, grace: GRACE };
+            down(shell, line, Effect { fault, whom, toward: Whom::default() }, false);
+        }
+        _ => up(shell, line, &whom),
+    }
+    Ok(Done::Taken)
+}

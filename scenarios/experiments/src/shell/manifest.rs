@@ -1,0 +1,230 @@
+//! Objects of Kubernetes that a script applies and deletes: those of Chaos Mesh, and network policies.
+
+use faultline_scenario::fault::{Fault, Mode, Route};
+use faultline_scenario::limits;
+use faultline_scenario::yaml::node::Node;
+use faultline_types::time::Span;
+
+use super::command::{behind, option};
+use super::{Done, Refusal, Result, Shell};
+use crate::chaos_mesh;
+use crate::document::{self, Source, items, list};
+use crate::step::{Verdict, Whom};
+use crate::timeline::Effect;
+
+/// Longest file that is remembered.
+const MAX_WRITTEN: usize = 20_000;
+/// Objects of tools whose files have to be named themselves.
+const OTHERS: &[&str] = &["litmuschaos.io", "chaosblade.io"];
+
+/// The text of the objects that a command names: what stands behind `<<`, a file that the script wrote, or one beside it.
+fn text(shell: &Shell, words: &[String]) -> Option<String> {
+    let file = || option(words, &["-f", "--filename"]);
+    let beside = || shell.scripts.get(file()?.rsplit('/').next()?);
+    let applied = behind(words, "<<").map(|text| shell.variables.put_into(text));
+    applied.or_else(|| shell.written.get(file()?).or_else(beside).cloned())
+}
+
+/// `cat > FILE <<END`: what stands in the file from now on.
+pub(super) fn write(shell: &mut Shell, words: &[String]) {
+    if let (Some("cat"), Some(file), Some(text)) =
+        (words.first().map(String::as_str), behind(words, ">"), behind(words, "<<"))
+    {
+        if text.len() > MAX_WRITTEN {
+            return shell
+                .warn(limits::reached(format_args!("`{file}` is longer than {MAX_WRITTEN} bytes and is not read")));
+        }
+        let text = shell.variables.put_into(text);
+        shell.written.insert(file.to_owned(), text);
+    }
+}
+
+/// `kubectl apply`: what the objects do from now on.
+pub(super) fn apply(shell: &mut Shell, line: usize, words: &[String]) -> Result {
+    let Some(text) = text(shell, words) else {
+        return match option(words, &["-f", "--filename"]) {
+            Some(file) if file != "-" && !file.starts_with("http") => {
+                Err(Refusal::unmodelled(format!("what it does stands in `{file}`: name that file")))
+            }
+            _ => Ok(Done::Aside),
+        };
+    };
+    if OTHERS.iter().any(|group| text.contains(group)) {
+        let why = "the object stands in the script: put it into a file of its own and name that";
+        return Err(Refusal::unmodelled(why));
+    }
+    if text.contains("kind: Pod")
+        && let Ok(made) = document::documents(&text)
+    {
+        let made = made.iter().filter(|object| object.text("kind") == Some("Pod"));
+        shell.own_pods.extend(made.map(|pod| name(pod).to_owned()));
+    }
+    let mut done = Done::Aside;
+    for object in objects(&text)? {
+        let state = state(object.text("kind").unwrap_or_default(), name(&object));
+        let is_policy = object.text("kind") == Some("NetworkPolicy");
+        if is_policy {
+            let effects = policy(&object)?;
+            if !effects.is_empty() {
+                shell.differs(
+                    "connections that are open go on, as with Calico and Antrea; for a network plugin that cuts those too, write `mode: silent`",
+                );
+                done = Done::Taken;
+            }
+            shell.timeline.set(&state, effects, line);
+        } else if object.text("apiVersion").is_some_and(|version| version.starts_with("chaos-mesh.org/"))
+            && chaos(shell, line, &text, &object, &state)?
+        {
+            done = Done::Taken;
+        }
+    }
+    Ok(done)
+}
+
+/// `kubectl delete` of such objects; `None` for others.
+pub(super) fn delete(shell: &mut Shell, line: usize, words: &[String], operands: &[&str]) -> Option<Result> {
+    let gone: Vec<String> = match operands.split_first() {
+        None => {
+            let text = text(shell, words)?;
+            let objects = objects(&text).ok()?;
+            objects.iter().map(|object| state(object.text("kind").unwrap_or_default(), name(object))).collect()
+        }
+        Some((kinds, names)) => {
+            let all = |kind: &str| match (kind.split_once('/'), names.is_empty()) {
+                (Some((kind, name)), _) => vec![state(kind, name)],
+                (None, true) => vec![state(kind, "")],
+                (None, false) => names.iter().map(|name| state(kind, name)).collect(),
+            };
+            kinds.split(',').flat_map(all).collect()
+        }
+    };
+    let ended: Vec<String> = gone.iter().flat_map(|state| shell.timeline.states(state)).collect();
+    ended.iter().for_each(|state| shell.timeline.set(state, Vec::new(), line));
+    (!ended.is_empty()).then_some(Ok(Done::Taken))
+}
+
+/// The objects of a text, if one of them may do something to a cluster.
+fn objects(text: &str) -> Result<Vec<Node>> {
+    if !text.contains("chaos-mesh.org/") && !text.contains("NetworkPolicy") {
+        return Ok(Vec::new());
+    }
+    document::documents(text)
+        .map_err(|problem| format!("line {} of the objects: {}", problem.line, problem.text).into())
+}
+
+fn name(object: &Node) -> &str {
+    object.get("metadata").and_then(|metadata| metadata.text("name")).unwrap_or_default()
+}
+
+/// What an object's doing is called in the timeline; without a name, the beginning of all of its kind.
+fn state(kind: &str, name: &str) -> String {
+    let kind = kind.split('.').next().unwrap_or_default().to_lowercase();
+    let kind = match kind.as_str() {
+        "netpol" | "networkpolicies" => "networkpolicy",
+        "schedules" => "schedule",
+        "workflows" => "workflow",
+        other => other,
+    };
+    if name.is_empty() { format!("object:{kind}/") } else { format!("object:{kind}/{name}/") }
+}
+
+/// What an object of Chaos Mesh does; whether it does anything.
+fn chaos(shell: &mut Shell, line: usize, text: &str, object: &Node, state: &str) -> Result<bool> {
+    let mut source = Source::new(text);
+    chaos_mesh::object(&mut source, object);
+    let mut refused = None;
+    for step in source.steps {
+        // Who deletes it, the script says.
+        let remarks = step.remarks.into_iter().filter(|remark| !remark.text.starts_with("without `duration`"));
+        remarks.for_each(|remark| shell.remark(remark.severity, remark.text));
+        match step.verdict {
+            Verdict::Refused(why) => refused = Some(why),
+            Verdict::Differs(how) => shell.differs(how),
+            Verdict::Taken | Verdict::Aside => {}
+        }
+    }
+    if let (true, Some(why)) = (source.hits.is_empty(), refused) {
+        return Err(Refusal::unmodelled(why));
+    }
+    let begin = shell.timeline.now;
+    for (index, hit) in source.hits.iter().enumerate() {
+        shell.timeline.now = begin + hit.at;
+        let effect = Effect { fault: hit.fault.clone(), whom: hit.whom.clone(), toward: hit.toward.clone() };
+        match hit.until {
+            Some(until) if until == hit.at => shell.timeline.once(effect, Span::ZERO, line),
+            until => {
+                let state = format!("{state}{index}");
+                shell.timeline.set(&state, vec![effect], line);
+                until.into_iter().for_each(|until| shell.timeline.ends(&state, begin + until));
+            }
+        }
+    }
+    shell.timeline.now = begin;
+    Ok(!source.hits.is_empty())
+}
+
+/// Whom a network policy cuts off: pods that nobody may open connections to, or that may open none.
+fn policy(object: &Node) -> Result<Vec<Effect>> {
+    let spec = object.get("spec").ok_or("`spec` of the NetworkPolicy is missing")?;
+    let pods = pods(spec.get("podSelector"))?;
+    let types = list(spec.get("policyTypes"));
+    let is_meant = |kind: &str, field: &str| match types.is_empty() {
+        true => kind == "Ingress" || spec.get(field).is_some(),
+        false => types.contains(&kind),
+    };
+    let cut = || Fault::Cut { route: Route::default(), mode: Mode::NewOnly };
+    let mut effects = Vec::new();
+    if is_meant("Ingress", "ingress") && is_closed(spec.get("ingress"), "from")? {
+        effects.push(Effect { fault: cut(), whom: Whom::default(), toward: pods.clone() });
+    }
+    // Where nobody may be called, nobody has to be kept from calling.
+    let is_enough = pods.names.is_empty() && !effects.is_empty();
+    if !is_enough && is_meant("Egress", "egress") && is_closed(spec.get("egress"), "to")? {
+        effects.push(Effect { fault: cut(), whom: pods, toward: Whom::default() });
+    }
+    Ok(effects)
+}
+
+fn pods(selector: Option<&Node>) -> Result<Whom> {
+    let labels = selector.and_then(|selector| selector.get("matchLabels")).map(Node::entries).unwrap_or_default();
+    let labels = labels.iter().map(|(key, value)| format!("{}={}", key.name, value.scalar().unwrap_or_default()));
+    let labels = labels.collect::<Vec<_>>().join(",");
+    let mut names = vec![labels];
+    for expression in items(selector.and_then(|selector| selector.get("matchExpressions"))) {
+        let (key, values) = (expression.text("key").unwrap_or_default(), list(expression.get("values")));
+        if expression.text("operator") != Some("In") || names.len() > 1 {
+            return Err(Refusal::unmodelled("of `matchExpressions` only one with `operator: In` is read"));
+        }
+        let with = |value: &&str| format!("{},{key}={value}", names[0]).trim_start_matches(',').to_owned();
+        names = values.iter().map(with).collect();
+    }
+    names.retain(|name| !name.is_empty());
+    Ok(Whom { names, ..Whom::default() })
+}
+
+/// Whether rules let nobody through, beside those who answer for names.
+fn is_closed(rules: Option<&Node>, side: &str) -> Result<bool> {
+    for rule in items(rules) {
+        if rule.get("action").is_some() {
+            return Err(format!(
+                "a NetworkPolicy has no field `action`: its rules say who is let through. Without rules, `{}: []`, nobody is",
+                if side == "from" { "ingress" } else { "egress" }
+            )
+            .into());
+        }
+        let (ports, peers) = (items(rule.get("ports")), items(rule.get(side)));
+        let mut words = Vec::new();
+        peers.iter().for_each(|peer| peer.scalars(&mut words));
+        let is_for_names = !ports.is_empty() && ports.iter().all(|port| port.text("port") == Some("53"));
+        if is_for_names || words.iter().any(|word| word.contains("dns")) {
+            continue;
+        }
+        if ports.is_empty() && peers.is_empty() {
+            return Ok(false);
+        }
+        return Err(Refusal::unmodelled(
+            "this NetworkPolicy lets some through: write who is cut off from whom as a `cut` into the scenario file",
+        ));
+    }
+    Ok(true)
+}

@@ -1,0 +1,278 @@
+//! Shell scripts: `tc`, `iptables`, `nft`, `kill`, `systemctl`, `docker`, `kubectl` and their like.
+//!
+//! Nothing is carried out. The script is followed as far as it says itself what happens; where it asks its surroundings, it goes on as it
+//! would where all is well. [`command`] knows who does what; each command has its file.
+
+mod command;
+mod container;
+mod disk;
+mod doubt;
+mod draw;
+mod expand;
+mod filter;
+mod iptables;
+mod kubectl;
+mod leader;
+mod lookup;
+mod machine;
+mod manifest;
+mod nft;
+mod options;
+mod process;
+mod run;
+mod scripts;
+mod tc;
+mod tools;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use faultline_shell::parse::{self, Node};
+use faultline_shell::{lex, placeholder};
+use faultline_types::time::Span;
+
+use self::expand::Variables;
+use super::netem::severity_of;
+use super::step::{Experiment, HERE, Remark, Severity, Step, Verdict};
+use super::timeline::{MAX_HITS, Timeline};
+use super::{Given, Problem};
+
+/// What is said where something is undone with no time in between.
+const MEANWHILE: &str = "no time goes by before it: a minute is assumed";
+
+/// A script that is being followed.
+#[derive(Clone)]
+pub(super) struct Shell {
+    timeline: Timeline,
+    variables: Variables,
+    functions: BTreeMap<String, Vec<Node>>,
+    /// Other scripts by their names.
+    scripts: Arc<BTreeMap<String, String>>,
+    /// Files that the script wrote, by their paths.
+    written: BTreeMap<String, String>,
+    /// The machine on which commands run now.
+    here: String,
+    /// Network devices by machine and name.
+    devices: BTreeMap<String, tc::Device>,
+    /// Packet filters by machine.
+    filters: BTreeMap<String, filter::Filter>,
+    /// Who stands behind each proxy of Toxiproxy.
+    proxies: BTreeMap<String, String>,
+    /// What runs when the script ends.
+    at_exit: Option<(usize, String)>,
+    /// When the commands in the background are over.
+    background: Span,
+    steps: Vec<Step>,
+    /// What was said about the command that is being read.
+    remarks: Vec<Remark>,
+    differences: Vec<String>,
+    /// Branches that were not taken and read all the same, by their first lines.
+    looked_at: BTreeSet<usize>,
+    /// Whether branches do something to a cluster, by their first lines and words.
+    strikes: BTreeMap<(usize, Option<String>), bool>,
+    /// Commands read so far.
+    count: usize,
+    depth: usize,
+    ended: bool,
+    leaves: Option<run::Leave>,
+    /// Whether the function under way may have ended well already, as far as anybody knows.
+    may_be_well: bool,
+    /// The arguments of each `docker run` and `docker service create`, with its line.
+    started: Vec<(usize, Vec<String>)>,
+    /// Pods that the script made itself: what becomes of them is nothing to the cluster.
+    own_pods: BTreeSet<String>,
+    /// How many loops stand around the command.
+    loops: usize,
+    /// How many faults there were when the innermost loop began, from its second round on.
+    waits_since: Option<usize>,
+}
+
+/// Why a command is not taken.
+struct Refusal {
+    /// An error where the tool would refuse it as well.
+    severity: Severity,
+    text: String,
+}
+
+impl Refusal {
+    /// The command is sound; it is only nothing that the simulation has.
+    fn unmodelled(text: impl Into<String>) -> Self {
+        Self { severity: Severity::Notice, text: text.into() }
+    }
+}
+
+impl From<String> for Refusal {
+    fn from(text: String) -> Self {
+        Self { severity: severity_of(&text), text }
+    }
+}
+
+impl From<&str> for Refusal {
+    fn from(text: &str) -> Self {
+        text.to_owned().into()
+    }
+}
+
+/// What a command comes to, beside what was said about it.
+enum Done {
+    Taken,
+    Aside,
+}
+
+type Result<T = Done> = std::result::Result<T, Refusal>;
+
+/// Whether the first line names an interpreter.
+pub(super) fn has_shebang(text: &str) -> bool {
+    text.trim_start().starts_with("#!")
+}
+
+/// Whether a text is a script, by its first line or by what it calls.
+pub(super) fn is_script(file: &str, text: &str) -> bool {
+    let first = text.lines().next().unwrap_or_default();
+    let by_name = [".sh", ".bash"].iter().any(|end| file.ends_with(end));
+    let commands = |line: &str| {
+        let line = line.trim_start().trim_start_matches("sudo ").trim_start();
+        let word = line.split([' ', '\t']).next().unwrap_or_default();
+        !line.contains(" = ") && command::KNOWN.contains(&word) && line.len() > word.len()
+    };
+    by_name || (first.starts_with("#!") && first.contains("sh")) || text.lines().take(200).any(commands)
+}
+
+/// The arguments of each `docker run` and `docker service create` of a script, with its line, and the last line that does something to
+/// a cluster.
+pub(super) fn started(text: &str) -> (Vec<(usize, Vec<String>)>, usize) {
+    let Ok(nodes) = lex::tokens(text, 1).and_then(|tokens| parse::parse(&tokens)) else { return Default::default() };
+    let mut shell = Shell::new(&Given::default());
+    shell.run_all(&nodes);
+    let started = std::mem::take(&mut shell.started);
+    let last = shell.finish().hits.iter().map(|hit| hit.line).max().unwrap_or_default();
+    (started, last)
+}
+
+/// Reads a script.
+pub(super) fn read(text: &str, given: &Given) -> std::result::Result<Experiment, Problem> {
+    let problem = |(line, text)| Problem { line, text };
+    let nodes = parse::parse(&lex::tokens(text, 1).map_err(problem)?).map_err(problem)?;
+    let mut shell = Shell::new(given);
+    shell.run_all(&nodes);
+    shell.end();
+    shell.look_at_the_rest();
+    shell.miss_the_end();
+    Ok(shell.finish())
+}
+
+impl Shell {
+    pub(super) fn new(given: &Given) -> Self {
+        let scripts = Arc::new(given.scripts.clone());
+        let mut variables = Variables::with(Arc::clone(&scripts));
+        for (name, value) in &given.values {
+            variables.set(name, value.clone());
+            if let Ok(number) = name.parse::<usize>()
+                && (1..=99).contains(&number)
+            {
+                variables.called = true;
+                variables.arguments.resize(variables.arguments.len().max(number), String::new());
+                variables.arguments[number - 1].clone_from(value);
+            }
+        }
+        Self {
+            timeline: Timeline::default(),
+            variables,
+            functions: BTreeMap::new(),
+            scripts,
+            written: BTreeMap::new(),
+            here: HERE.to_owned(),
+            devices: BTreeMap::new(),
+            filters: BTreeMap::new(),
+            proxies: BTreeMap::new(),
+            at_exit: None,
+            background: Span::ZERO,
+            steps: Vec::new(),
+            remarks: Vec::new(),
+            differences: Vec::new(),
+            looked_at: BTreeSet::new(),
+            strikes: BTreeMap::new(),
+            count: 0,
+            depth: 0,
+            ended: false,
+            leaves: None,
+            may_be_well: false,
+            started: Vec::new(),
+            own_pods: BTreeSet::new(),
+            loops: 0,
+            waits_since: None,
+        }
+    }
+
+    pub(super) fn finish(mut self) -> Experiment {
+        let lasts = self.timeline.now;
+        if let Some(line) = self.timeline.overflow {
+            self.variables.limits.reach(line, format_args!("only the first {MAX_HITS} faults are imported"));
+        }
+        self.steps.extend(self.variables.limits.take().map(|(text, line)| Step::gave_up(line, text)));
+        let mut hits = self.timeline.finish();
+        leader::settle(&mut hits);
+        for (line, words) in draw::settle(&mut hits) {
+            let text = "whom the script draws once is the first one here, each time";
+            let same = self.steps.iter_mut().filter(|step| step.line == line && step.words == words);
+            same.for_each(|step| step.differs(text));
+        }
+        Experiment { steps: self.steps, hits, lasts, ..Experiment::default() }.tidy()
+    }
+
+    fn remark(&mut self, severity: Severity, text: impl Into<String>) {
+        self.remarks.push(Remark { severity, text: leader::plain(&text.into()) });
+    }
+
+    fn warn(&mut self, text: impl Into<String>) {
+        self.remark(Severity::Warning, text);
+    }
+
+    fn differs(&mut self, text: impl Into<String>) {
+        let text = leader::plain(&text.into());
+        if !self.differences.contains(&text) {
+            self.differences.push(text);
+        }
+    }
+
+    /// Carries out a command, and notes what came of it.
+    pub(super) fn told(&mut self, line: usize, words: &[String]) {
+        let before = (std::mem::take(&mut self.remarks), std::mem::take(&mut self.differences));
+        let place = self.steps.len();
+        self.variables.line = line;
+        let told = super::shortened(&leader::plain(&draw::plain(&words.join(" "))));
+        let outside = std::mem::replace(&mut self.timeline.words, told.clone());
+        // Whoever asks for help does nothing.
+        let asks = words.iter().any(|word| word == "--help");
+        let done = if asks { Ok(Done::Aside) } else { self.command(line, words) };
+        self.timeline.words = outside;
+        if std::mem::take(&mut self.timeline.assumed) {
+            self.differs(MEANWHILE);
+        }
+        if let Some(word) =
+            words.iter().find_map(|word| placeholder::find(word)).filter(|_| !matches!(done, Ok(Done::Aside)))
+        {
+            let text = format!("`{word}` is still to be filled in: a shell takes it for a file");
+            self.remark(Severity::Error, text);
+        }
+        let mut remarks = std::mem::replace(&mut self.remarks, before.0);
+        let differences = std::mem::replace(&mut self.differences, before.1);
+        let verdict = match done {
+            Err(Refusal { severity, text }) => {
+                if severity > Severity::Notice {
+                    remarks.push(Remark { severity, text: text.clone() });
+                }
+                Verdict::Refused(text)
+            }
+            Ok(Done::Aside) if differences.is_empty() => Verdict::Aside,
+            Ok(_) if differences.is_empty() => Verdict::Taken,
+            Ok(_) => Verdict::Differs(differences.join("; ")),
+        };
+        if verdict != Verdict::Aside || !remarks.is_empty() || self.steps.len() == place {
+            self.steps.push(Step { line, words: told, verdict, remarks });
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

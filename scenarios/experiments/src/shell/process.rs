@@ -1,0 +1,372 @@
+//! Processes: signals, services, and the scripts that Kafka and ZooKeeper bring.
+
+use faultline_scenario::fault::Fault;
+use faultline_types::time::Span;
+
+use super::command::{operands, option};
+use super::{Done, Refusal, Result, Shell, draw, leader};
+use crate::called::is_companion;
+use crate::step::{FIRST_OF, NO_PROCESS, ONE_OF, Whom};
+use crate::timeline::Effect;
+
+/// The pid of a program that the script has in the background.
+pub(super) const OWN: &str = "$(own)";
+
+/// Every broker and every ZooKeeper server is a process of this name.
+const JAVA: &str = "java";
+
+/// systemd's `TimeoutStopSec`.
+pub(super) const SYSTEMD_GRACE: Span = Span::from_secs(90);
+
+/// What functions find that somebody else has.
+const OF_SOMEBODY: &[&str] = &["container", "pod", "pid", "addr", "_ip", "ip_", "host", "node", "broker"];
+
+/// What is known of a pid or of an address by the command that finds it: `$(docker inspect ... kafka1)` is of `kafka1`.
+pub(super) fn owner(text: &str) -> Option<String> {
+    let inner = text.strip_prefix("$(")?.strip_suffix(')').unwrap_or(text);
+    let inner = first_command(inner);
+    let words: Vec<&str> = inner.split_whitespace().collect();
+    // `$(container_of kafka1)`: a function that finds something of somebody.
+    if let [function, name] = words[..]
+        && super::run::is_name(function)
+        && function.contains('_')
+        && OF_SOMEBODY.iter().any(|word| function.to_lowercase().contains(word))
+    {
+        return Some(name.to_owned());
+    }
+    let is_inspection = words.iter().any(|word| matches!(*word, "inspect" | "inspectp"));
+    // `docker inspect ... $(docker ps -aq) | grep kafka1`
+    if let Some(name) = patterns(text).into_iter().next().filter(|_| is_inspection && inner.contains("$(")) {
+        return Some(name);
+    }
+    let named =
+        words.iter().rev().find(|word| !word.starts_with(['-', '{', '.', '\'', '"', '|']) && !word.ends_with('}'));
+    named.filter(|_| is_inspection).map(|name| (*name).to_owned())
+}
+
+/// The first command of several. What stands behind it only cuts out a part, or is for when it fails.
+pub(super) fn first_command(text: &str) -> &str {
+    let mut depth = 0_usize;
+    let is_end = |(_, c): &(usize, char)| {
+        match c {
+            '(' => depth += 1,
+            ')' => depth = depth.saturating_sub(1),
+            _ => {}
+        }
+        depth == 0 && matches!(c, '|' | '&' | ';')
+    };
+    text.char_indices().find(is_end).map_or(text, |(end, _)| &text[..end])
+}
+
+/// The pods that a command lists, by their labels or their name: `$(kubectl get pods -l app=kafka -o name | head -1)` is one of
+/// `app=kafka`.
+pub(super) fn listed(text: &str) -> Option<String> {
+    let inner = text.strip_prefix("$(")?;
+    let words: Vec<&str> = inner.trim_end_matches(')').split_whitespace().collect();
+    // `shuf -n 1 -e kafka1 kafka2`
+    if let Some(all) = words.iter().position(|word| *word == "-e").filter(|_| words[0] == "shuf") {
+        let names: Vec<&str> = words[all + 1..].iter().copied().filter(|word| !word.starts_with('#')).collect();
+        return Some(draw::named(&format!("{ONE_OF}{}", names.join("|")), inner));
+    }
+    let lists = words.iter().any(|word| matches!(*word, "pod" | "pods" | "po" | "ps"));
+    let behind = |names: &[&str]| words.iter().position(|word| names.contains(word)).and_then(|at| words.get(at + 1));
+    let label =
+        behind(&["-l", "--selector"]).copied().or_else(|| words.iter().find_map(|word| word.strip_prefix("-l")));
+    // Whoever looks for those that run does not name them.
+    let is_state = |name: &&str| {
+        let name = name.trim_matches(['"', '\'']).to_lowercase();
+        ["true,true", "true", "running", "ready", "up", "1/1", "2/2"].contains(&name.as_str())
+    };
+    let name = || behind(&["grep", "--filter"]).map(|name| name.trim_start_matches("name="));
+    if lists && label.is_none() && name().as_ref().is_some_and(is_state) {
+        return Some(draw::named(ONE_OF, inner));
+    }
+    let found = label.or_else(|| words.iter().find_map(|word| word.strip_prefix("--selector="))).or_else(name)?;
+    let has = |words: &[&str]| words.iter().any(|word| inner.contains(word));
+    let is_drawn = has(&["shuf", "sort -R", "sort --random-sort", "RANDOM", "tail"]);
+    let which = match has(&["head", "items[0]"]) {
+        _ if is_drawn => ONE_OF,
+        true => FIRST_OF,
+        false => "",
+    };
+    lists.then(|| draw::named(&format!("{which}{}", found.trim_matches(['"', '\''])), inner))
+}
+
+/// Whom a word means that stands for a container or a machine, as far as the script says it.
+pub(super) fn meant(name: &str) -> String {
+    leader::holder(name).or_else(|| owner(name)).or_else(|| listed(name)).unwrap_or_else(|| name.to_owned())
+}
+
+/// The program that a pid belongs to, by the command that finds it, its pid file or the variable's name. All of Java are `java`.
+fn program(text: &str) -> Option<String> {
+    let patterns = patterns(text);
+    let names = if patterns.is_empty() { vec![text.to_owned()] } else { patterns.clone() };
+    if let Some(other) = names.iter().find(|name| is_companion(name)) {
+        return Some(other.clone());
+    }
+    let sought = names.join(" ").to_lowercase();
+    let known = ["zookeeper", "quorumpeermain", "kafka", "controller", "2181", "9092"];
+    match known.iter().find(|name| sought.contains(*name)) {
+        Some(&("zookeeper" | "quorumpeermain" | "2181")) => Some("zookeeper".to_owned()),
+        Some(_) => Some("kafka".to_owned()),
+        None if patterns.iter().any(|pattern| pattern == JAVA) => Some(JAVA.to_owned()),
+        None => patterns.into_iter().next().filter(|pattern| !pattern.contains('$')),
+    }
+}
+
+/// What a command looks for that finds pids: `$(pgrep -f NAME)`, `$(ps ax | grep NAME | grep -v grep | awk ...)`.
+fn patterns(text: &str) -> Vec<String> {
+    let mut patterns = Vec::new();
+    let mut words = text.split(|c: char| c.is_whitespace() || "()`".contains(c)).filter(|word| !word.is_empty());
+    while text.starts_with("$(")
+        && let Some(word) = words.next()
+    {
+        if !matches!(word, "grep" | "egrep" | "pgrep" | "pidof") {
+            continue;
+        }
+        let mut several = false;
+        for word in words.by_ref() {
+            match word {
+                "|" | ";" | "&&" | "||" => break,
+                // Those that are left out.
+                flag if flag.starts_with('-') && !flag.starts_with("--") && flag.contains('v') => break,
+                flag if flag.starts_with('-') => several |= flag == "-e",
+                // `[k]afka` finds `kafka`, and not itself.
+                pattern => {
+                    patterns.push(pattern.replace(['"', '\'', '[', ']', '\\'], ""));
+                    if !several {
+                        break;
+                    }
+                }
+            }
+        }
+    }
+    patterns
+}
+
+/// `kill`, `pkill`, `killall`.
+pub(super) fn kill(shell: &mut Shell, line: usize, name: &str, words: &[String]) -> Result {
+    let with_value = ["-s", "--signal", "-u", "--user", "-U", "-g", "-P", "-t", "-F", "--pidfile", "-n"];
+    let whom = operands(words, &with_value);
+    let file = option(words, &["-F", "--pidfile"]);
+    let signal = option(words, &["-s", "--signal", "-n"]).map(str::to_owned).or_else(|| {
+        let flag = words.iter().filter_map(|word| word.strip_prefix('-')).find(|flag| {
+            flag.parse::<u8>().is_ok()
+                || (flag.len() > 2 && flag.chars().all(|c| c.is_ascii_uppercase() || c == '1' || c == '2'))
+        });
+        flag.map(str::to_owned)
+    });
+    let signal = signal.as_deref().unwrap_or("TERM").trim_start_matches("SIG").to_uppercase();
+    if signal == "0" {
+        return Ok(Done::Aside);
+    }
+    let text = whom.join(" ");
+    let text = if text.is_empty() { file.unwrap_or_default().to_owned() } else { text };
+    if text.is_empty() {
+        return Err(format!("`{name}` of whom? a name or a pid is missing").into());
+    }
+    if text.split_whitespace().all(|pid| pid == OWN) {
+        return Ok(Done::Aside);
+    }
+    let whom = match (name, owner(&text)) {
+        (_, Some(container)) => Whom::named(container),
+        ("kill", None) => match program(&text) {
+            Some(program) if program == JAVA => Whom::named(&shell.here),
+            Some(program) => Whom::running(&shell.here, program),
+            None if text.parse::<u32>().is_ok() => {
+                shell.differs(format!("nobody knows whose pid {text} is: all servers there are meant"));
+                Whom::named(&shell.here)
+            }
+            None => {
+                shell.differs(format!("nothing says whose pid `{text}` is: all servers there are meant"));
+                Whom::named(&shell.here)
+            }
+        },
+        // `pkill java` is everybody in Java.
+        (_, None) if text == JAVA => Whom::named(&shell.here),
+        (_, None) => Whom::running(&shell.here, program(&text).unwrap_or(text)),
+    };
+    signalled(shell, line, whom, &signal, true)
+}
+
+/// A signal reaches somebody. `comes_back` is whether a supervisor starts it again.
+pub(super) fn signalled(shell: &mut Shell, line: usize, whom: Whom, signal: &str, comes_back: bool) -> Result {
+    let effect = |fault: Fault| Effect { fault, whom: whom.clone(), toward: Whom::default() };
+    match signal {
+        "KILL" | "9" | "ABRT" | "6" | "SEGV" | "11" | "QUIT" | "3" => {
+            down(shell, line, effect(Fault::Kill { process: NO_PROCESS }), comes_back);
+        }
+        "TERM" | "15" | "INT" | "2" => {
+            down(shell, line, effect(Fault::Stop { process: NO_PROCESS, grace: SYSTEMD_GRACE }), comes_back);
+        }
+        "STOP" | "19" | "TSTP" | "20" => {
+            shell.timeline.set(&paused(&whom), vec![effect(Fault::Pause { process: NO_PROCESS })], line);
+        }
+        "CONT" | "18" => {
+            // A clean-up at the end wakes whom the script has woken already.
+            if !shell.timeline.has_been(&Fault::Pause { process: NO_PROCESS }, &whom) {
+                shell.warn("nobody was stopped whom this could wake");
+            }
+            shell.timeline.set(&paused(&whom), Vec::new(), line);
+        }
+        "HUP" | "1" | "USR1" | "USR2" | "10" | "12" => {
+            return Err(Refusal::unmodelled(format!(
+                "SIG{signal} makes no server end: a JVM ignores it or writes a dump"
+            )));
+        }
+        other => {
+            let known = ["KILL", "TERM", "STOP", "CONT", "HUP", "INT"];
+            return Err(
+                format!("there is no signal `{other}`{}", faultline_scenario::nearest::hint(other, known)).into()
+            );
+        }
+    }
+    Ok(Done::Taken)
+}
+
+/// The state in which somebody is held.
+fn paused(whom: &Whom) -> String {
+    format!("paused:{}:{}", whom.text(), whom.program.as_deref().unwrap_or_default())
+}
+
+fn is_down(whom: &Whom) -> String {
+    format!("down:{}:{}", whom.text(), whom.program.as_deref().unwrap_or_default())
+}
+
+/// Somebody ends: until he is started, or, if somebody else does that, for a moment only.
+pub(super) fn down(shell: &mut Shell, line: usize, effect: Effect, comes_back: bool) {
+    let state = is_down(&effect.whom);
+    if comes_back {
+        shell.timeline.fleeting(&state, effect, line);
+    } else {
+        shell.timeline.set(&state, vec![effect], line);
+    }
+}
+
+/// Somebody is started.
+pub(super) fn up(shell: &mut Shell, line: usize, whom: &Whom) {
+    let state = is_down(whom);
+    // Who was killed by the name of a container may be started by that of its machine.
+    let states = match shell.timeline.of(&state).is_empty() {
+        true if whom.program.is_some() => shell.timeline.states(&format!("down:{}:", whom.text())),
+        _ => vec![state],
+    };
+    states.iter().for_each(|state| shell.timeline.set(state, Vec::new(), line));
+}
+
+/// `systemctl VERB UNIT`, `service UNIT VERB`.
+pub(super) fn service(shell: &mut Shell, line: usize, name: &str, words: &[String]) -> Result {
+    let mut operands = operands(words, &["-H", "--host", "-s", "--signal", "-t", "-n", "--kill-who", "-c"]).into_iter();
+    let (verb, units): (&str, Vec<&str>) = if matches!(name, "service" | "rc-service") {
+        let unit = operands.next().unwrap_or_default();
+        (operands.next().unwrap_or_default(), vec![unit])
+    } else {
+        (operands.next().unwrap_or_default(), operands.collect())
+    };
+    if !["start", "stop", "restart", "kill", "reload-or-restart", "try-restart", "down", "up"].contains(&verb) {
+        let known =
+            ["start", "stop", "restart", "kill", "status", "enable", "disable", "mask", "daemon-reload", "is-active"];
+        let is_known = known.contains(&verb)
+            || verb.starts_with("list")
+            || ["show", "cat", "reload", "unmask", "is-enabled", "reset-failed", "is-failed", "set-property", ""]
+                .contains(&verb);
+        return if is_known {
+            Ok(Done::Aside)
+        } else {
+            Err(format!("{name} has no `{verb}`{}", faultline_scenario::nearest::hint(verb, known)).into())
+        };
+    }
+    let mut done = Done::Aside;
+    for unit in units {
+        let unit = unit.trim_end_matches(".service");
+        if [
+            "ntp",
+            "ntpd",
+            "chrony",
+            "chronyd",
+            "systemd-timesyncd",
+            "docker",
+            "firewalld",
+            "sshd",
+            "network",
+            "NetworkManager",
+            "prometheus",
+            "nginx",
+            "mysql",
+            "postgresql",
+        ]
+        .contains(&unit)
+        {
+            if unit == "firewalld" {
+                shell.warn("stopping a firewall opens ports; it cuts nobody off");
+            }
+            if verb == "start" && (unit.contains("ntp") || unit.contains("chrony")) {
+                super::machine::clock_is_right(shell, line);
+            }
+            continue;
+        }
+        done = Done::Taken;
+        let whom = Whom::running(&shell.here, program(unit).unwrap_or_else(|| unit.to_owned()));
+        let effect = |fault| Effect { fault, whom: whom.clone(), toward: Whom::default() };
+        match verb {
+            "start" | "up" => up(shell, line, &whom),
+            "kill" => {
+                let signal =
+                    option(words, &["-s", "--signal"]).unwrap_or("TERM").trim_start_matches("SIG").to_uppercase();
+                signalled(shell, line, whom, &signal, true)?;
+            }
+            "stop" | "down" => {
+                down(shell, line, effect(Fault::Stop { process: NO_PROCESS, grace: SYSTEMD_GRACE }), false);
+            }
+            _ => {
+                let fault = Fault::Restart { process: NO_PROCESS, grace: SYSTEMD_GRACE, delay: Span::ZERO };
+                shell.timeline.once(effect(fault), SYSTEMD_GRACE, line);
+            }
+        }
+    }
+    Ok(done)
+}
+
+/// `kafka-server-stop.sh`, `zkServer.sh restart`.
+pub(super) fn own_script(shell: &mut Shell, line: usize, name: &str, words: &[String]) -> Result {
+    let program = if name.contains("kafka") { "kafka" } else { "zookeeper" };
+    let verb = match words.first().map(String::as_str) {
+        Some(verb @ ("start" | "stop" | "restart" | "status")) => verb,
+        _ if name.contains("stop") => "stop",
+        _ => "start",
+    };
+    service(shell, line, "systemctl", &[verb.to_owned(), program.to_owned()])
+}
+
+/// `zkCli.sh delete /controller`
+pub(super) fn zookeeper_shell(shell: &mut Shell, line: usize, words: &[String]) -> Result {
+    let text = words.join(" ");
+    let deletes = ["delete", "rmr", "deleteall"].iter().any(|verb| text.contains(&format!("{verb} /controller")));
+    if !deletes || text.contains("/controller_epoch") {
+        return Ok(Done::Aside);
+    }
+    shell.timeline.once(
+        Effect { fault: Fault::DeleteController, whom: Whom::default(), toward: Whom::default() },
+        Span::ZERO,
+        line,
+    );
+    Ok(Done::Taken)
+}
+
+#[test]
+fn programs_are_known_by_what_finds_their_pids() {
+    for (text, expected) in [
+        ("$(ps ax | grep -i kafka\\.Kafka | grep java | grep -v grep | awk {print $1})", Some("kafka")),
+        ("$(ps aux | grep [q]uorumPeerMain | awk {print $2})", Some("zookeeper")),
+        ("$(eval echo $(ps ax | grep -i fabric-ca-server | grep -v grep))", Some("fabric-ca-server")),
+        ("$(ps -A | grep -i -e docker -e java -e node | awk {print $1})", Some("java")),
+        ("$(pgrep -f nginx)", Some("nginx")),
+        ("$(ps ax | grep kafka | grep -v exporter | awk {print $1})", Some("kafka")),
+        ("port-forward.*kafka-ui", Some("port-forward.*kafka-ui")),
+        ("$KAFKA_PID", Some("kafka")),
+        ("$(ps | grep $NAME)", None),
+        ("$PID", None),
+    ] {
+        assert_eq!(program(text).as_deref(), expected, "{text}");
+    }
+}

@@ -1,0 +1,424 @@
+//! `tc`: the queueing disciplines of a device, and which packets get into which.
+
+use faultline_scenario::fault::{Fault, Ports, Route};
+use faultline_scenario::netem::{Loss, Netem};
+use faultline_scenario::units::Share;
+use faultline_types::time::Span;
+
+use super::command::behind;
+use super::{Done, Refusal, Result, Shell};
+use crate::step::{Severity, Whom};
+use crate::timeline::Effect;
+use crate::units::{tc_rate, tc_time};
+use crate::{netem, ports};
+
+/// From here on a class limits nothing that anybody notices.
+const FAST: u64 = 10_000_000_000;
+
+/// A device and what hangs on it.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Device {
+    disciplines: Vec<Discipline>,
+    classes: Vec<Class>,
+    filters: Vec<Filter>,
+}
+
+#[derive(Clone, Debug)]
+struct Discipline {
+    /// `root`, or the class that it hangs on.
+    parent: String,
+    kind: Kind,
+    line: usize,
+    since: Span,
+}
+
+#[derive(Clone, Debug)]
+enum Kind {
+    /// netem, and tbf, which is only a rate.
+    Netem(Box<Netem>),
+    /// The class that gets what no filter takes, if there is one.
+    Classes(Option<String>),
+    /// Filters without a queue: `ingress` and `clsact`.
+    Gate,
+    /// Fair queues and their like.
+    Plain,
+}
+
+#[derive(Clone, Debug)]
+struct Class {
+    id: String,
+    rate: u64,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Filter {
+    class: String,
+    source: Vec<String>,
+    destination: Vec<String>,
+    ports: Ports,
+    drops: bool,
+    /// At the entrance of the device.
+    incoming: bool,
+    preference: String,
+}
+
+/// Carries out a command.
+pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
+    if let Some(text) = behind(words, "<<") {
+        for (number, text) in text.lines().enumerate() {
+            let words: Vec<String> = text.split_whitespace().map(str::to_owned).collect();
+            if !words.is_empty() {
+                run(shell, line + 1 + number, &words)?;
+            }
+        }
+        return Ok(Done::Taken);
+    }
+    let words: Vec<String> = words.iter().take_while(|word| *word != ">").cloned().collect();
+    let object = words.iter().position(|word| !word.starts_with('-')).unwrap_or(words.len());
+    let Some(object_name) = words.get(object) else { return Ok(Done::Aside) };
+    let verb = words.get(object + 1).map_or("show", String::as_str);
+    let rest = words.get(object + 2..).unwrap_or_default();
+    if ["show", "list", "ls", "get", "monitor"].contains(&verb) || verb.starts_with('-') {
+        return Ok(Done::Aside);
+    }
+    if !["add", "del", "delete", "change", "replace", "link"].contains(&verb) {
+        let hint = faultline_scenario::nearest::hint(verb, ["add", "del", "change", "replace", "show"]);
+        return Err(format!("tc has no command `{object_name} {verb}`{hint}").into());
+    }
+    let name = behind(rest, "dev").ok_or("`dev` is missing: which interface? as in `dev eth0`")?.to_owned();
+    if name == "lo" {
+        return Err(Refusal::unmodelled(
+            "`lo` carries only what a machine says to itself; the cluster talks over another interface",
+        ));
+    }
+    let state = format!("tc:{}:{name}", shell.here);
+    let mut device = shell.devices.get(&state).cloned().unwrap_or_default();
+    match object_name.as_str() {
+        "qdisc" => discipline(shell, &mut device, line, verb, rest)?,
+        "class" => class(shell, &mut device, verb, rest)?,
+        "filter" => filter(shell, &mut device, verb, rest)?,
+        other => {
+            let hint = faultline_scenario::nearest::hint(other, ["qdisc", "class", "filter"]);
+            return Err(format!("tc has no `{other}`{hint}").into());
+        }
+    }
+    let effects = device.effects(&shell.here, name.starts_with("ifb"));
+    shell.timeline.set(&state, effects, line);
+    shell.devices.insert(state, device);
+    Ok(Done::Taken)
+}
+
+/// `1:0`, `1:` and `1` are the same.
+fn id(text: &str) -> String {
+    let text = text.strip_suffix(":0").unwrap_or(text);
+    if text.contains(':') { text.to_owned() } else { format!("{text}:") }
+}
+
+fn discipline(shell: &mut Shell, device: &mut Device, line: usize, verb: &str, words: &[String]) -> Result<()> {
+    let is_gate = |word: &String| matches!(word.as_str(), "ingress" | "clsact");
+    let parent = if words.iter().any(|word| word == "root") {
+        "root".to_owned()
+    } else if words.iter().any(is_gate) {
+        "gate".to_owned()
+    } else {
+        match behind(words, "parent") {
+            Some(parent) => id(parent),
+            None => return Err("`root` is missing, as in `tc qdisc add dev eth0 root netem delay 100ms`".into()),
+        }
+    };
+    let there = device.disciplines.iter().position(|discipline| discipline.parent == parent);
+    if verb.starts_with("del") {
+        match there {
+            Some(_) if parent == "root" => {
+                let gates = |discipline: &Discipline| discipline.parent == "gate";
+                device.disciplines.retain(gates);
+                device.classes.clear();
+                device.filters.retain(|filter| filter.incoming);
+            }
+            Some(at) => {
+                device.disciplines.remove(at);
+                device.filters.retain(|filter| parent != "gate" || !filter.incoming);
+            }
+            None => shell.remark(
+                Severity::Notice,
+                "there is nothing to delete here; tc ends with status 2, so let the script go on (`|| true`)",
+            ),
+        }
+        return Ok(());
+    }
+    match (verb, there) {
+        ("add", Some(at)) => {
+            let before = device.disciplines[at].line;
+            shell.remark(
+                Severity::Error,
+                format!("a qdisc is there already, since line {before}: tc refuses this with `Exclusivity flag on, cannot modify`. Say `replace`, or delete the old one first"),
+            );
+            shell.differs("taken as if it were `replace`");
+        }
+        ("change", None) => {
+            shell.remark(Severity::Error, "there is nothing to change: say `add` or `replace`");
+            shell.differs("taken as if it were `add`");
+        }
+        _ => {}
+    }
+    let shapes = |at: usize| device.disciplines[at].since == shell.timeline.now && device.disciplines[at].shapes();
+    if there.is_some_and(shapes) {
+        shell.timeline.meanwhile();
+    }
+    let kind = kind(shell, device, there.filter(|_| verb != "add"), words)?;
+    if let Kind::Netem(netem) = &kind {
+        let others = device.disciplines.iter().enumerate().filter(|(at, _)| Some(*at) != there);
+        let others: Vec<&Netem> = others.filter_map(|(_, other)| other.netem()).collect();
+        let doubles = |netem: &Netem| netem.duplicate.share != Share::NONE;
+        if !others.is_empty() && (doubles(netem) || others.iter().any(|other| doubles(other))) {
+            shell.warn("kernels since 2025 refuse a netem with `duplicate` beside another one on the same device");
+        }
+    }
+    if let Some(at) = there {
+        device.disciplines.remove(at);
+    }
+    device.disciplines.push(Discipline { parent, kind, line, since: shell.timeline.now });
+    Ok(())
+}
+
+/// The kind of a discipline, by its options.
+fn kind(shell: &mut Shell, device: &Device, old: Option<usize>, words: &[String]) -> Result<Kind> {
+    let kinds = [
+        "netem",
+        "tbf",
+        "htb",
+        "prio",
+        "hfsc",
+        "cbq",
+        "drr",
+        "ingress",
+        "clsact",
+        "fq",
+        "fq_codel",
+        "sfq",
+        "pfifo",
+        "bfifo",
+        "pfifo_fast",
+        "codel",
+        "cake",
+        "noqueue",
+        "red",
+        "mq",
+    ];
+    let at = words.iter().position(|word| kinds.contains(&word.as_str()));
+    let Some(at) = at else {
+        let mut words = words.iter().map(String::as_str);
+        let mut unknown = None;
+        while let Some(word) = words.next() {
+            match word {
+                "dev" | "parent" | "handle" => drop(words.next()),
+                "root" => {}
+                word => unknown = unknown.or(Some(word)),
+            }
+        }
+        let unknown = unknown.unwrap_or_default();
+        return Err(match unknown {
+            "" => "which discipline? as in `netem delay 100ms`".into(),
+            "delay" | "loss" | "corrupt" | "duplicate" | "rate" => {
+                format!("`netem` is missing before `{unknown}`").into()
+            }
+            word => Refusal::from(format!(
+                "tc knows no discipline `{word}`{}",
+                faultline_scenario::nearest::hint(word, kinds)
+            )),
+        });
+    };
+    let rest = &words[at + 1..];
+    Ok(match words[at].as_str() {
+        "netem" => {
+            let netem::Read { netem, remarks, differences } = netem::read(rest)?;
+            shell.remarks.extend(remarks);
+            differences.into_iter().for_each(|text| shell.differs(text));
+            let old = old.and_then(|at| device.disciplines[at].netem());
+            Kind::Netem(Box::new(match old {
+                Some(old) => kept(shell, old, netem, rest),
+                None => netem,
+            }))
+        }
+        "tbf" => {
+            let text =
+                behind(rest, "rate").ok_or("tbf needs a `rate`, as in `tbf rate 1mbit burst 32kbit latency 400ms`")?;
+            netem::unknown(text)?;
+            let (rate, _) =
+                tc_rate(text).ok_or_else(|| format!("`{text}` is no rate for tc; expected such as 1mbit"))?;
+            // `latency` bounds the queue: what would wait longer is dropped.
+            let limit = behind(rest, "latency").and_then(tc_time).map(|(span, _)| {
+                let bytes = u128::from(span.as_ns()) * u128::from(rate) / 8_000_000_000;
+                u32::try_from(bytes / 1_500).unwrap_or(u32::MAX).max(1)
+            });
+            shell.differs("the bucket's burst is left out");
+            Kind::Netem(Box::new(Netem { rate: Some(rate), limit, ..Netem::default() }))
+        }
+        "htb" | "hfsc" => {
+            let handle = behind(words, "handle").map_or("1:".to_owned(), id);
+            let class = behind(rest, "default").filter(|class| *class != "0");
+            Kind::Classes(class.map(|class| format!("{handle}{}", class.trim_start_matches("0x"))))
+        }
+        "prio" => {
+            let handle = behind(words, "handle").map_or("1:".to_owned(), id);
+            // The band of ordinary packets, from 0.
+            let band = behind(rest, "priomap").and_then(|band| band.parse::<u8>().ok()).unwrap_or(1);
+            Kind::Classes(Some(format!("{handle}{}", band.saturating_add(1))))
+        }
+        "cbq" | "drr" => Kind::Classes(None),
+        "ingress" | "clsact" => Kind::Gate,
+        _ => Kind::Plain,
+    })
+}
+
+/// `change` and `replace` leave some fields of a netem as they were.
+fn kept(shell: &mut Shell, old: &Netem, new: Netem, words: &[String]) -> Netem {
+    let mut netem = new;
+    let mut still = Vec::new();
+    let given = |name: &str| words.iter().any(|word| word == name);
+    if !given("corrupt") && old.corrupt.share != Share::NONE {
+        netem.corrupt = old.corrupt;
+        still.push(format!("corrupts {}", old.corrupt.share));
+    }
+    if let (false, Some(rate)) = (given("rate"), old.rate) {
+        (netem.rate, netem.overhead, netem.cell) = (old.rate, old.overhead, old.cell);
+        still.push(format!("holds {}", faultline_scenario::units::show_rate(rate)));
+    }
+    if let (false, Some(_)) = (given("slot"), old.slot) {
+        netem.slot = old.slot;
+        still.push("has its slots".to_owned());
+    }
+    if let (Loss::Random(new), Loss::Random(old)) = (&mut netem.loss, old.loss)
+        && new.share != Share::NONE
+        && new.correlation == Share::NONE
+        && old.correlation != Share::NONE
+    {
+        new.correlation = old.correlation;
+        still.push(format!("has the correlation {}", old.correlation));
+    }
+    if !still.is_empty() {
+        shell.warn(format!("the qdisc still {}: `change` and `replace` keep what the new command does not name. Delete it and add it anew", still.join(" and ")));
+    }
+    netem
+}
+
+fn class(shell: &mut Shell, device: &mut Device, verb: &str, words: &[String]) -> Result<()> {
+    let class = behind(words, "classid").map(id).ok_or("`classid` is missing, as in `classid 1:10`")?;
+    device.classes.retain(|other| other.id != class);
+    if verb.starts_with("del") {
+        return Ok(());
+    }
+    let text = behind(words, "ceil").or_else(|| behind(words, "rate")).unwrap_or("100gbit");
+    netem::unknown(text)?;
+    let (rate, bytes) = tc_rate(text).ok_or_else(|| format!("`{text}` is no rate for tc; expected such as 100mbit"))?;
+    if bytes {
+        shell.remark(Severity::Notice, format!("`{text}` is bytes a second for tc"));
+    }
+    device.classes.push(Class { id: class, rate });
+    Ok(())
+}
+
+fn filter(shell: &mut Shell, device: &mut Device, verb: &str, words: &[String]) -> Result<()> {
+    let preference = behind(words, "prio").or_else(|| behind(words, "pref")).unwrap_or_default().to_owned();
+    if verb.starts_with("del") {
+        device.filters.retain(|filter| !preference.is_empty() && filter.preference != preference);
+        return Ok(());
+    }
+    let parent = behind(words, "parent").unwrap_or_default();
+    let incoming = parent.starts_with("ffff:") || words.iter().any(|word| word == "ingress");
+    let mut filter = Filter { incoming, preference, ..Filter::default() };
+    if let Some(action) = words.iter().position(|word| word == "action") {
+        let rest = &words[action + 1..];
+        if rest.iter().any(|word| word == "probability") {
+            return Err("`action drop probability` does not exist: use netem (`loss 5%`) in a class of its own, or `action pass random netrand drop 20` for one in 20".into());
+        }
+        filter.drops = rest.first().is_some_and(|word| word == "drop");
+    }
+    let mut rest = words.iter().map(String::as_str);
+    while let Some(word) = rest.next() {
+        let mut value = || rest.next().unwrap_or_default();
+        match word {
+            "flowid" | "classid" => filter.class = id(value()),
+            "dst" | "dst_ip" => filter.destination.extend(super::iptables::peers(value())?),
+            "src" | "src_ip" => filter.source.extend(super::iptables::peers(value())?),
+            "dport" | "dst_port" | "sport" | "src_port" => {
+                let list = if word.starts_with('d') { &mut filter.ports.dst } else { &mut filter.ports.src };
+                let different = ports::read(value(), list).map_err(Refusal::unmodelled)?;
+                different.into_iter().for_each(|text| shell.differs(text));
+            }
+            "fw" => shell.differs("which packets bear the mark is not known: all are meant"),
+            _ => {}
+        }
+    }
+    device.filters.push(filter);
+    Ok(())
+}
+
+impl Discipline {
+    fn netem(&self) -> Option<&Netem> {
+        if let Kind::Netem(netem) = &self.kind { Some(netem) } else { None }
+    }
+
+    /// Whether anybody notices it.
+    fn shapes(&self) -> bool {
+        self.netem().is_some_and(|netem| *netem != Netem::default())
+    }
+}
+
+impl Device {
+    /// What happens to the packets of the machine `here`, or to those for it where the device stands for what comes in.
+    fn effects(&self, here: &str, reversed: bool) -> Vec<Effect> {
+        let mut effects = Vec::new();
+        let default = self.disciplines.iter().find_map(|discipline| match &discipline.kind {
+            Kind::Classes(default) if discipline.parent == "root" => default.clone(),
+            _ => None,
+        });
+        let root = self.disciplines.iter().find(|discipline| discipline.parent == "root");
+        let one_queue = root.is_some_and(|root| matches!(root.kind, Kind::Netem(_)));
+        let mut shape = |netem: &Netem, filter: &Filter| {
+            if *netem == Netem::default() {
+                return;
+            }
+            let route = Route { ports: filter.ports.clone(), ..Route::default() };
+            let peers = Whom { names: filter.destination.clone(), ..Whom::default() };
+            let (whom, toward) = if reversed {
+                (Whom { names: filter.source.clone(), ..Whom::default() }, Whom::named(here))
+            } else {
+                (Whom::named(here), peers)
+            };
+            effects.push(Effect { fault: Fault::Impair { route, netem: netem.clone() }, whom, toward });
+        };
+        let everything = Filter::default();
+        for discipline in &self.disciplines {
+            let Kind::Netem(netem) = &discipline.kind else { continue };
+            let class = &discipline.parent;
+            if class == "root" || one_queue {
+                shape(netem, &everything);
+                continue;
+            }
+            let mut filters = self.filters.iter().filter(|filter| filter.class == *class).peekable();
+            if filters.peek().is_none() && default.as_ref() == Some(class) {
+                shape(netem, &everything);
+            }
+            filters.for_each(|filter| shape(netem, filter));
+        }
+        for class in self.classes.iter().filter(|class| class.rate < FAST) {
+            let netem = Netem { rate: Some(class.rate), ..Netem::default() };
+            let mut filters = self.filters.iter().filter(|filter| filter.class == class.id).peekable();
+            if filters.peek().is_none() && default.as_ref() == Some(&class.id) {
+                shape(&netem, &everything);
+            }
+            filters.for_each(|filter| shape(&netem, filter));
+        }
+        for filter in self.filters.iter().filter(|filter| filter.drops) {
+            let route = Route { ports: filter.ports.clone(), ..Route::default() };
+            let peers = |names: &[String]| Whom { names: names.to_vec(), ..Whom::default() };
+            let (whom, toward) = match filter.incoming {
+                true => (peers(&filter.source), Whom::named(here)),
+                false => (Whom::named(here), peers(&filter.destination)),
+            };
+            effects.push(Effect { fault: Fault::cut(route), whom, toward });
+        }
+        effects
+    }
+}

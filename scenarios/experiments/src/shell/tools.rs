@@ -1,0 +1,275 @@
+//! Chaos tools that a script calls.
+
+use faultline_scenario::fault::{Fault, Route};
+use faultline_scenario::netem::{Correlated, Loss, Netem};
+use faultline_scenario::units::{parse_span, show_span};
+use faultline_types::time::Span;
+
+use super::{Done, Refusal, Result, Shell};
+use crate::deed::Deed;
+use crate::step::{Remark, Severity, Step, Verdict, Whom};
+use crate::units::{fraction, percent, seconds};
+use crate::{blade, ports, pumba, toxiproxy};
+
+/// The state that an experiment of ChaosBlade holds, by the command that made it.
+const BLADE: &str = "blade:";
+
+fn refused<T>((severity, text): (Severity, String)) -> Result<T> {
+    Err(Refusal { severity, text })
+}
+
+/// What others than scripts need, who run commands too.
+impl Shell {
+    /// Time goes by.
+    pub(crate) fn wait(&mut self, span: Span) {
+        self.timeline.wait(span);
+    }
+
+    /// The time since the beginning.
+    pub(crate) fn now(&self) -> Span {
+        self.timeline.now
+    }
+
+    /// What ran in the background takes no time.
+    pub(crate) fn back_to(&mut self, now: Span) {
+        self.timeline.now = now;
+    }
+
+    /// What was told since there were so many steps.
+    pub(crate) fn steps_since(&self, count: usize) -> &[Step] {
+        self.steps.get(count..).unwrap_or_default()
+    }
+
+    /// All that lasts is over.
+    pub(crate) fn undo_all(&mut self, line: usize) {
+        self.undo("", line);
+        self.timeline.assumed = false;
+        (self.devices, self.filters) = Default::default();
+    }
+
+    /// What these states do is over.
+    pub(crate) fn undo(&mut self, beginning: &str, line: usize) {
+        self.timeline.states(beginning).iter().for_each(|state| self.timeline.set(state, Vec::new(), line));
+    }
+
+    /// A line of a script.
+    pub(crate) fn line(&mut self, line: usize, text: &str) {
+        if let Err(text) = self.run_text(text, line) {
+            let remarks = vec![Remark { severity: Severity::Error, text: text.clone() }];
+            self.steps.push(Step { line, words: String::new(), verdict: Verdict::Refused(text), remarks });
+        }
+    }
+
+    /// A line of a script on another machine.
+    pub(crate) fn at(&mut self, place: &str, line: usize, text: &str) {
+        let before = std::mem::replace(&mut self.here, place.to_owned());
+        self.line(line, text);
+        self.here = before;
+    }
+
+    /// An action that is no command, with its words and the state that it sets.
+    pub(crate) fn deed(
+        &mut self,
+        line: usize,
+        words: &str,
+        state: &str,
+        deed: std::result::Result<Deed, (Severity, String)>,
+    ) {
+        self.timeline.words = crate::shortened(words);
+        let (verdict, remarks) = match deed {
+            Ok(deed) => {
+                let (mut differences, remarks) = (deed.differences.clone(), deed.remarks.clone());
+                self.does(line, state, Deed { remarks: Vec::new(), differences: Vec::new(), ..deed });
+                if std::mem::take(&mut self.timeline.assumed) {
+                    differences.push(super::MEANWHILE.to_owned());
+                }
+                let differences = differences.join("; ");
+                (if differences.is_empty() { Verdict::Taken } else { Verdict::Differs(differences) }, remarks)
+            }
+            Err((Severity::Notice, text)) => (Verdict::Refused(text), Vec::new()),
+            Err((severity, text)) => (Verdict::Refused(text.clone()), vec![Remark { severity, text }]),
+        };
+        let words = std::mem::take(&mut self.timeline.words);
+        self.steps.push(Step { line, words, verdict, remarks });
+    }
+
+    /// Does what a tool does, until it is over by itself or `state` is ended.
+    pub(super) fn does(&mut self, line: usize, state: &str, deed: Deed) {
+        self.remarks.extend(deed.remarks);
+        deed.differences.into_iter().for_each(|text| self.differs(text));
+        match deed.length {
+            Some(length) => deed.effects.into_iter().for_each(|effect| self.timeline.once(effect, length, line)),
+            None => self.timeline.set(state, deed.effects, line),
+        }
+    }
+}
+
+/// `blade create ...`, `blade destroy UID`
+pub(super) fn blade(shell: &mut Shell, line: usize, words: &[String]) -> Result {
+    match words.first().map(String::as_str) {
+        Some("create" | "c") => {
+            let here = shell.here.clone();
+            let deed = blade::create(&words[1..], &here).or_else(refused)?;
+            shell.does(line, &format!("{BLADE}{}", words[1..].join(" ")), deed);
+            Ok(Done::Taken)
+        }
+        Some("destroy" | "d") => {
+            let text = words[1..].join(" ");
+            let all = shell.timeline.states(BLADE);
+            let named = all.iter().filter(|state| text.contains(&state[BLADE.len()..])).cloned().collect::<Vec<_>>();
+            if named.is_empty() {
+                shell.differs("nothing says which experiment has this number: all are ended");
+            }
+            let ended = if named.is_empty() { all } else { named };
+            ended.iter().for_each(|state| shell.timeline.set(state, Vec::new(), line));
+            Ok(Done::Taken)
+        }
+        Some(
+            "status" | "query" | "version" | "prepare" | "revoke" | "server" | "check" | "help" | "p" | "r" | "s" | "q"
+            | "v",
+        )
+        | None => Ok(Done::Aside),
+        Some(other) => {
+            let known = ["create", "destroy", "status", "prepare", "revoke", "query"];
+            Err(format!("blade has no command `{other}`{}", faultline_scenario::nearest::hint(other, known)).into())
+        }
+    }
+}
+
+/// How often what a tool repeats without an end is carried out here.
+const ROUNDS: u64 = 3;
+/// What lasts longer than this lasts for good.
+const FOR_GOOD: Span = Span::from_secs(24 * 3_600);
+
+/// `pumba netem --duration 5m delay ...`, which waits until it is over.
+pub(super) fn pumba(shell: &mut Shell, line: usize, words: &[String]) -> Result {
+    let deed = pumba::run(&pumba_words(words)).or_else(refused)?;
+    let every = match super::command::option(words, &["--interval", "-i"]) {
+        Some(text) => Some(seconds(text).ok_or_else(|| format!("`--interval {text}`: expected such as 30s"))?),
+        None => None,
+    };
+    if let Some(every) = every {
+        shell.differs(format!("{ROUNDS} times here, every {}", show_span(every)));
+    }
+    let from = shell.timeline.now;
+    for round in 0..every.map_or(1, |_| ROUNDS) {
+        shell.timeline.now = from + every.unwrap_or_default() * round;
+        let deed = deed.clone();
+        match deed.length {
+            Some(length) if length < FOR_GOOD => {
+                shell.does(line, "", deed);
+                shell.timeline.wait(length);
+            }
+            Some(_) => shell.does(line, &format!("pumba:{line}:{}", words.join(" ")), Deed { length: None, ..deed }),
+            None => {
+                // Who was killed or stopped is down until he is started, or killed again.
+                shell.remarks.extend(deed.remarks);
+                deed.effects.into_iter().for_each(|effect| super::process::down(shell, line, effect, every.is_some()));
+            }
+        }
+    }
+    Ok(Done::Taken)
+}
+
+/// What was typed, with the names of those whose addresses were looked up. The network of all containers limits nothing.
+fn pumba_words(words: &[String]) -> Vec<String> {
+    let mut typed: Vec<String> = Vec::new();
+    for word in words {
+        if word.starts_with("$(") && word.contains("Subnet") && typed.last().is_some_and(|flag| flag == "--target") {
+            typed.pop();
+        } else {
+            typed.push(if word.starts_with("$(") { super::process::meant(word) } else { word.clone() });
+        }
+    }
+    typed
+}
+
+/// `someproxy --upstream HOST:PORT --delay 100ms --loss-rate 0.05`: a proxy of somebody's own, by what its flags say.
+pub(super) fn unknown(shell: &mut Shell, line: usize, name: &str, words: &[String]) -> Result {
+    let (flags, _) = blade::flags(words);
+    let get = |names: &[&str]| names.iter().find_map(|name| flags.get(*name)).filter(|value| !value.is_empty());
+    let Some(upstream) = get(&["upstream", "target", "backend"]) else { return Ok(Done::Aside) };
+    let span = |names: &[&str]| match get(names) {
+        Some(text) => parse_span(text).ok_or_else(|| format!("`--{} {text}`: expected such as 100ms", names[0])),
+        None => Ok(Span::ZERO),
+    };
+    // `0.05` is a part of one, `5%` one of a hundred.
+    let share = |text: &String| fraction(text).or_else(|| percent(text)).ok_or_else(|| format!("`{text}` is no share"));
+    let loss = get(&["loss-rate", "loss", "drop-rate"]).map(share).transpose()?.unwrap_or_default();
+    let loss = Loss::Random(Correlated::independent(loss));
+    let netem = Netem { delay: span(&["delay", "latency"])?, jitter: span(&["jitter"])?, loss, ..Netem::default() };
+    if netem == Netem::default() {
+        return Ok(Done::Aside);
+    }
+    let address = upstream.split("://").last().unwrap_or_default().split('/').next().unwrap_or_default();
+    let (host, port) = address.split_once(':').unwrap_or((address, "9092"));
+    let mut list = Vec::new();
+    let different = ports::read(port, &mut list).map_err(Refusal::unmodelled)?;
+    different.into_iter().for_each(|text| shell.differs(text));
+    let server = if matches!(host, "localhost" | "127.0.0.1") { shell.here.clone() } else { host.to_owned() };
+    let route = Route { ports: ports::both(list), both_ways: true, ..Route::default() };
+    shell.differs(format!("`{name}` is not known here: it is taken for what its flags say"));
+    let deed = Deed::one(Fault::Impair { route, netem }, Whom::named(server));
+    shell.does(line, &format!("{name}:{upstream}"), deed);
+    Ok(Done::Taken)
+}
+
+/// `toxiproxy-cli toxic add ...`
+pub(super) fn toxiproxy(shell: &mut Shell, line: usize, words: &[String]) -> Result {
+    match toxiproxy::command(words).or_else(refused)? {
+        toxiproxy::Command::Begin(state, deed) => shell.does(line, &state, deed),
+        toxiproxy::Command::End(state) => {
+            if shell.timeline.of(&state).is_empty() {
+                shell.warn("no toxic of this name was added: toxiproxy calls them TYPE_downstream unless you name them with `-n`");
+            }
+            shell.timeline.set(&state, Vec::new(), line);
+        }
+        toxiproxy::Command::Toggle(proxy) => {
+            let state = format!("proxy:{proxy}");
+            let is_down = !shell.timeline.of(&state).is_empty();
+            let deed = if is_down { Deed::default() } else { toxiproxy::down(&proxy) };
+            shell.does(line, &state, deed);
+        }
+        toxiproxy::Command::Aside => return Ok(Done::Aside),
+    }
+    Ok(Done::Taken)
+}
+
+/// `curl -X POST .../proxies/NAME/toxics -d '{"type": "latency", ...}'`
+pub(super) fn curl(shell: &mut Shell, line: usize, words: &[String]) -> Result {
+    let data = super::command::option(words, &["-d", "--data", "--data-raw", "--data-binary"]).unwrap_or_default();
+    let Some(path) = words.iter().find_map(|word| word.split_once("/proxies/").map(|(_, path)| path)) else {
+        // `POST /proxies` makes one, and says where it leads.
+        for proxy in crate::document::documents(data).unwrap_or_default() {
+            if let (Some(name), Some(upstream)) = (proxy.text("name"), proxy.text("upstream")) {
+                shell.proxies.insert(name.to_owned(), toxiproxy::server(name, upstream));
+            }
+        }
+        return Ok(Done::Aside);
+    };
+    let mut parts = path.split('/');
+    let name = parts.next().unwrap_or_default();
+    let proxy = shell.proxies.get(name).cloned().unwrap_or_else(|| name.to_owned());
+    let proxy = proxy.as_str();
+    let method = super::command::option(words, &["-X", "--request"]).unwrap_or("POST");
+    let body = crate::document::documents(data).map_err(|problem| problem.text)?;
+    let body = body.first();
+    let text = |name: &str| body.and_then(|body| body.text(name)).unwrap_or_default();
+    match (parts.next(), parts.next(), method) {
+        (Some("toxics"), Some(name), "DELETE") => {
+            shell.timeline.set(&format!("toxic:{proxy}:{name}"), Vec::new(), line);
+        }
+        (Some("toxics"), None, "POST") => {
+            let (kind, upstream) = (text("type"), text("stream") == "upstream");
+            let attribute = |name: &str| body?.get("attributes")?.text(name)?.parse().ok();
+            let deed = toxiproxy::toxic(kind, upstream, proxy, attribute).or_else(refused)?;
+            let way = if upstream { "upstream" } else { "downstream" };
+            let name = if text("name").is_empty() { format!("{kind}_{way}") } else { text("name").to_owned() };
+            shell.does(line, &format!("toxic:{proxy}:{name}"), deed);
+        }
+        (None, ..) if text("enabled") == "false" => shell.does(line, &format!("proxy:{proxy}"), toxiproxy::down(proxy)),
+        (None, ..) if text("enabled") == "true" => shell.timeline.set(&format!("proxy:{proxy}"), Vec::new(), line),
+        _ => return Ok(Done::Aside),
+    }
+    Ok(Done::Taken)
+}

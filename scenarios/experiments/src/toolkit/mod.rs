@@ -1,0 +1,418 @@
+//! Experiments of the Chaos Toolkit, in JSON or YAML.
+//!
+//! Activities run one after the other. Those that run a program are read as a line of a shell script is; [`python`] knows the functions
+//! of the toolkit's own packages; [`tolerance`] says which checks can fail at all.
+
+mod journal;
+mod object;
+mod outline;
+mod python;
+mod tolerance;
+
+use std::collections::BTreeMap;
+
+use faultline_scenario::expect::Check;
+use faultline_scenario::yaml::node::{Node, Value};
+use faultline_types::time::Span;
+
+use super::document::{self, Source, items};
+use super::expected::{self, Looked, Wish, Wished};
+use super::shell::Shell;
+use super::step::{Experiment, Hit, Step, Verdict};
+use super::units::seconds;
+use super::{Given, Problem};
+
+pub use outline::{Activity, Asks, Outline};
+
+const FIELDS: &[&str] = &[
+    "version",
+    "title",
+    "description",
+    "tags",
+    "configuration",
+    "secrets",
+    "steady-state-hypothesis",
+    "method",
+    "rollbacks",
+    "controls",
+    "runtime",
+    "extensions",
+    "contributions",
+    "dry",
+];
+/// Why a probe is not judged, and what would be.
+const UNANSWERED: &str = "nothing in a simulated cluster answers it: it stays unknown. Ask the cluster itself, as \
+                          `kafka-topics.sh --describe --unavailable-partitions` does";
+const ACTIVITY: &[&str] = &[
+    "type",
+    "name",
+    "provider",
+    "tolerance",
+    "background",
+    "pauses",
+    "controls",
+    "configuration",
+    "secrets",
+    "dry",
+    "ref",
+    "description",
+    "extensions",
+];
+
+/// Programs that do nothing to a cluster unless something else is said of them.
+const HARMLESS: &[&str] =
+    &["echo", "printf", "true", "sleep", "cat", "ls", "curl", "kubectl", "docker", "ssh", "bash", "sh", "kill"];
+
+/// Whether a document is an experiment.
+pub(super) fn is_mine(document: &Node) -> bool {
+    let document = journal::experiment(document).unwrap_or(document);
+    document.get("method").is_some()
+        && (document.get("title").is_some() || document.get("steady-state-hypothesis").is_some())
+}
+
+/// Reads a file.
+pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
+    Ok(outlined(text, given)?.0)
+}
+
+/// Reads a file, and what a journal repeats of it.
+///
+/// # Errors
+/// The file as a whole cannot be read.
+pub fn outlined(text: &str, given: &Given) -> Result<(Experiment, Outline), Problem> {
+    let text = &*document::as_meant(text);
+    let documents = document::documents(text)?;
+    let [document] = &documents[..] else {
+        return Err(Problem { line: 1, text: "a file holds one experiment".to_owned() });
+    };
+    let journal = journal::experiment(document);
+    let experiment = journal.unwrap_or(document);
+    let mut reading = Reading::new(text, experiment, given);
+    if journal.is_some() {
+        journal::tell(&mut reading.source, document);
+    }
+    reading.head(experiment);
+    if let Some(hypothesis) = experiment.get("steady-state-hypothesis") {
+        reading.hypothesis(hypothesis);
+    }
+    let method: Vec<Activity> =
+        items(experiment.get("method")).iter().filter_map(|activity| reading.activity(activity, false)).collect();
+    let end = reading.shell.now();
+    let asks = Asks::of(experiment);
+    let (wishes, answers) = wishes(&reading.looks, asks, end);
+    let rollbacks =
+        items(experiment.get("rollbacks")).iter().filter_map(|activity| reading.activity(activity, true)).collect();
+    let title = experiment.text("title").unwrap_or_default().to_owned();
+    let Reading { source, shell, probes, objects, .. } = reading;
+    let outline =
+        Outline { experiment: outline::json(experiment, &source), probes, answers, method, rollbacks, end, asks };
+    let Experiment { steps, mut hits, lasts, .. } = shell.finish();
+    hits.extend(objects.into_iter().map(|(_, hit)| hit));
+    let steps = [source.steps, steps].concat();
+    Ok((Experiment { title, steps, hits, wishes, lasts }.tidy(), outline))
+}
+
+/// The probes as expectations, at the moments at which the toolkit asks; and which of them tell of each probe.
+fn wishes(looks: &[(usize, Option<Check>)], asks: Asks, end: Span) -> (Vec<Wish>, Vec<[Option<usize>; 3]>) {
+    let mut wishes = Vec::new();
+    let mut wish = |is_due: bool, line: usize, check: Check| {
+        is_due.then(|| {
+            wishes.push(Wish { line, what: Wished::Check(check) });
+            wishes.len() - 1
+        })
+    };
+    let answers = looks.iter().map(|(line, check)| {
+        let Some(check) = check else { return [None; 3] };
+        let throughout = Check { until: Some(end), ..check.clone() };
+        [
+            wish(asks.before, *line, check.clone().at(Span::ZERO)),
+            wish(asks.during, *line, throughout),
+            wish(asks.after, *line, check.clone().at(end)),
+        ]
+    });
+    let answers = answers.collect();
+    (wishes, answers)
+}
+
+struct Reading<'a> {
+    source: Source<'a>,
+    shell: Shell,
+    /// What `${name}` stands for.
+    values: BTreeMap<String, String>,
+    /// All activities, by name.
+    named: BTreeMap<String, &'a Node>,
+    /// What each probe of the hypothesis looks at, with its line.
+    looks: Vec<(usize, Option<Check>)>,
+    probes: Vec<Activity>,
+    /// What objects of Kubernetes do that the method creates, with their names.
+    objects: Vec<(String, Hit)>,
+}
+
+impl<'a> Reading<'a> {
+    fn new(text: &'a str, experiment: &'a Node, given: &Given) -> Self {
+        let mut values = BTreeMap::new();
+        for (key, value) in experiment.get("configuration").map(Node::entries).unwrap_or_default() {
+            // A map with a `type` is looked up at run time, and may have a default. Anything else is a literal.
+            let literal = if value.get("type").is_some() {
+                value.get("default")
+            } else {
+                Some(value.get("default").unwrap_or(value))
+            };
+            let value = literal.map_or_else(|| format!("${}", key.name), flat);
+            values.insert(key.name.clone(), value);
+        }
+        values.extend(given.values.clone());
+        let hypothesis = experiment.get("steady-state-hypothesis").and_then(|hypothesis| hypothesis.get("probes"));
+        let all =
+            items(experiment.get("method")).iter().chain(items(hypothesis)).chain(items(experiment.get("rollbacks")));
+        let named = all.filter_map(|activity| Some((activity.text("name")?.to_owned(), activity))).collect();
+        let (source, shell) = (Source::new(text), Shell::new(given));
+        Self { source, shell, values, named, looks: Vec::new(), probes: Vec::new(), objects: Vec::new() }
+    }
+
+    fn head(&mut self, experiment: &Node) {
+        for (key, _) in experiment.entries() {
+            if FIELDS.contains(&key.name.as_str()) {
+                continue;
+            }
+            let hint = faultline_scenario::nearest::hint(&key.name, FIELDS.iter().copied());
+            self.source.wrong(key.at, format!("`{}` is ignored in silence{hint}", key.name));
+        }
+        for field in ["title", "description"] {
+            if experiment.get(field).is_none() {
+                self.source.wrong(experiment.at, format!("`{field}` is missing: `chaos validate` refuses the file"));
+            }
+        }
+        let harms = items(experiment.get("method")).iter().any(|activity| activity.text("type") == Some("action"));
+        if harms && items(experiment.get("rollbacks")).is_empty() {
+            let at = experiment.get("rollbacks").map_or(experiment.at, |node| node.at);
+            self.source.warn(at, "there are no `rollbacks`: what the method did stays");
+        }
+        if items(experiment.get("method")).is_empty() {
+            self.source.warn(experiment.at, "`method` is empty: nothing goes wrong");
+        }
+        if experiment.get("steady-state-hypothesis").is_none() {
+            self.source.warn(experiment.at, "without a `steady-state-hypothesis` no run can find anything");
+        }
+    }
+
+    fn hypothesis(&mut self, hypothesis: &Node) {
+        self.source.only(hypothesis, &["title", "probes", "controls", "description"], "the hypothesis");
+        let probes = items(hypothesis.get("probes"));
+        if probes.is_empty() {
+            self.source.warn(hypothesis.at, "a hypothesis without probes always holds");
+        }
+        for probe in probes {
+            let meant = self.meant(probe);
+            match meant.get("tolerance") {
+                Some(tolerance) => tolerance::judge(&mut self.source, meant, tolerance),
+                None => self.source.wrong(probe.at, "a probe of the hypothesis needs a `tolerance`"),
+            }
+            let name = meant.text("name").unwrap_or_default();
+            let command = self.filled(&meant.get("provider").map(flat).unwrap_or_default());
+            let number = meant.text("tolerance").and_then(|text| text.parse().ok());
+            let looked = expected::looked(&command, number);
+            let verdict = match &looked {
+                Some(Looked { difference: None, .. }) => Verdict::Taken,
+                Some(Looked { difference: Some(difference), .. }) => Verdict::Differs((*difference).to_owned()),
+                None => Verdict::Refused(UNANSWERED.to_owned()),
+            };
+            self.looks.push((probe.at.line, looked.map(|looked| looked.check.named(name))));
+            self.probes.push(Activity {
+                json: outline::json(meant, &self.source),
+                refused: refused([&verdict]),
+                at: Span::ZERO,
+                until: Span::ZERO,
+            });
+            self.source.step(probe.at, format!("probe {name}"), verdict);
+        }
+    }
+
+    /// The activity that an entry refers to, or itself.
+    fn meant<'n>(&mut self, activity: &'n Node) -> &'n Node
+    where
+        'a: 'n,
+    {
+        let Some(name) = activity.text("ref") else { return activity };
+        match self.named.get(name).copied() {
+            Some(other) => other,
+            None => {
+                let hint = faultline_scenario::nearest::hint(name, self.named.keys().map(String::as_str));
+                self.source.wrong(activity.at, format!("no activity is called `{name}`{hint}"));
+                activity
+            }
+        }
+    }
+
+    /// A text with what `${name}` stands for.
+    fn filled(&self, text: &str) -> String {
+        let mut text = text.to_owned();
+        for (name, value) in &self.values {
+            text = text.replace(&format!("${{{name}}}"), value);
+        }
+        text
+    }
+
+    fn pause(&mut self, activity: &Node, name: &str) {
+        let Some(node) = activity.get("pauses").and_then(|pauses| pauses.get(name)) else { return };
+        let text = self.filled(node.scalar().unwrap_or_default());
+        match seconds(&text) {
+            Some(span) => self.shell.wait(span),
+            None => self.source.wrong(node.at, format!("`pauses.{name}: {text}`: expected seconds")),
+        }
+    }
+
+    fn activity(&mut self, entry: &'a Node, rolls_back: bool) -> Option<Activity> {
+        let activity = self.meant(entry);
+        self.source.only(activity, ACTIVITY, "an activity");
+        let (name, kind) =
+            (activity.text("name").unwrap_or_default().to_owned(), activity.text("type").unwrap_or_default());
+        let Some(provider) = activity.get("provider") else {
+            if activity.get("ref").is_none() {
+                self.source.wrong(activity.at, "`provider` is missing");
+            }
+            return None;
+        };
+        if !["action", "probe"].contains(&kind) {
+            self.source.wrong(activity.at, format!("`type: {kind}` does not exist; expected action or probe"));
+        }
+        if let Some(tolerance) = activity.get("tolerance").filter(|_| !rolls_back) {
+            tolerance::judge(&mut self.source, activity, tolerance);
+        }
+        self.pause(activity, "before");
+        let now = self.shell.now();
+        let told = (self.source.steps.len(), self.shell.steps_since(0).len());
+        self.run(entry, &name, provider, kind == "probe");
+        let does = |steps: &[Step]| steps.iter().any(|step| step.verdict != Verdict::Aside);
+        let program = provider.text("path").and_then(|path| path.rsplit('/').next()).unwrap_or_default();
+        if kind == "action"
+            && provider.text("type") == Some("process")
+            && !HARMLESS.contains(&program)
+            && !does(&self.source.steps[told.0..])
+            && !does(self.shell.steps_since(told.1))
+        {
+            let why = format!(
+                "`{program}` is no command that is read; one that is, such as `systemctl stop kafka`, says what it does"
+            );
+            self.source.step(entry.at, &name, Verdict::Refused(why));
+        }
+        let told = self.source.steps[told.0..].iter().chain(self.shell.steps_since(told.1));
+        let refused = refused(told.map(|step| &step.verdict));
+        let until = self.shell.now();
+        if activity.text("background") == Some("true") {
+            self.shell.back_to(now);
+        }
+        self.pause(activity, "after");
+        Some(Activity { json: outline::json(activity, &self.source), refused, at: now, until })
+    }
+
+    /// Reads an action of an export, and returns whether it is one: the lines of a script, or its rollback on a host.
+    fn exported(&mut self, provider: &Node) -> bool {
+        let line = |node: &Node| Some((node.at.line, node.scalar()?.replace("$$", "$")));
+        let arguments: Vec<(usize, String)> = items(provider.get("arguments")).iter().filter_map(line).collect();
+        let lines =
+            arguments.iter().map(|(line, text)| (*line, text.as_str())).skip_while(|(_, text)| !text.starts_with("#!"));
+        match super::export::manifest::read(&lines.collect::<Vec<_>>()) {
+            None => return arguments.iter().any(|(_, text)| super::export::is_rollback(text)),
+            Some(Err(Problem { line, text })) => self.source.steps.push(Step::gave_up(line, text)),
+            Some(Ok(Experiment { steps, hits, lasts, .. })) => {
+                let now = self.shell.now();
+                let shifted = |hit: Hit| Hit { at: now + hit.at, until: hit.until.map(|until| now + until), ..hit };
+                self.objects.extend(hits.into_iter().map(|hit| ("exported script".to_owned(), shifted(hit))));
+                self.source.steps.extend(steps);
+                self.shell.wait(lasts);
+            }
+        }
+        true
+    }
+
+    fn run(&mut self, entry: &Node, name: &str, provider: &Node, is_probe: bool) {
+        let line = entry.at.line;
+        match provider.text("type").unwrap_or_default() {
+            "process" if self.exported(provider) => {}
+            "process" => {
+                let path = self.filled(provider.text("path").unwrap_or_default());
+                let words = match provider.get("arguments").map(|arguments| &arguments.value) {
+                    Some(Value::List(words)) => {
+                        words.iter().filter_map(Node::scalar).map(|word| self.filled(word)).collect()
+                    }
+                    Some(Value::Scalar(text)) => {
+                        // A single text is read by a shell.
+                        let text = format!("{path} {}", self.filled(text));
+                        return self.shell.line(line, &text);
+                    }
+                    Some(Value::Map(entries)) => entries
+                        .iter()
+                        .flat_map(|(key, value)| [key.name.clone(), self.filled(value.scalar().unwrap_or_default())])
+                        .filter(|word| !word.is_empty())
+                        .collect(),
+                    None => Vec::new(),
+                };
+                let words: Vec<String> = [path].into_iter().chain(words).collect();
+                self.shell.told(line, &words);
+            }
+            "python" => {
+                let (module, function) =
+                    (provider.text("module").unwrap_or_default(), provider.text("func").unwrap_or_default());
+                if self.object(provider.get("arguments"), function, entry, name) {
+                    return;
+                }
+                let arguments = provider.get("arguments").map(Node::entries).unwrap_or_default();
+                let arguments: python::Arguments =
+                    arguments.iter().map(|(key, value)| (key.name.clone(), self.filled(&flat(value)))).collect();
+                match python::call(&mut self.shell, line, module, function, &arguments) {
+                    Some(Ok(())) => {}
+                    Some(Err(text)) => {
+                        self.source.wrong(entry.at, text.clone());
+                        self.source.step(entry.at, name, Verdict::Refused(text));
+                    }
+                    None if is_probe || provider_is_probe(function) => self.source.step(entry.at, name, Verdict::Aside),
+                    None => {
+                        let why = python::refusal(module, function);
+                        self.source.step(entry.at, name, Verdict::Refused(why));
+                    }
+                }
+            }
+            "http" => {
+                let url = self.filled(provider.text("url").unwrap_or_default());
+                let method = provider.text("method").unwrap_or("GET");
+                self.shell.told(line, &["curl".to_owned(), "-X".to_owned(), method.to_owned(), url]);
+            }
+            other => {
+                let hint = faultline_scenario::nearest::hint(other, ["process", "python", "http"]);
+                self.source.wrong(
+                    provider.at,
+                    format!("there is no provider `{other}`{hint}; expected process, python or http"),
+                );
+            }
+        }
+    }
+}
+
+/// Why something is not simulated, if it is not.
+fn refused<'v>(verdicts: impl IntoIterator<Item = &'v Verdict>) -> Option<String> {
+    verdicts.into_iter().find_map(|verdict| match verdict {
+        Verdict::Refused(why) => Some(why.clone()),
+        _ => None,
+    })
+}
+
+fn provider_is_probe(function: &str) -> bool {
+    ["get_", "is_", "count_", "read_", "query", "check", "exists", "all_", "has_", "list_", "describe"]
+        .iter()
+        .any(|start| function.starts_with(start))
+}
+
+/// A value as one text: the labels of a map become `a=b,c=d`.
+fn flat(node: &Node) -> String {
+    match &node.value {
+        Value::Scalar(text) => text.clone(),
+        Value::List(nodes) => nodes.iter().map(flat).collect::<Vec<_>>().join(","),
+        Value::Map(entries) => {
+            entries.iter().map(|(key, value)| format!("{}={}", key.name, flat(value))).collect::<Vec<_>>().join(",")
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

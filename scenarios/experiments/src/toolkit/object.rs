@@ -1,0 +1,40 @@
+//! Objects of Chaos Mesh that an experiment creates and deletes: the usual way to use both tools.
+
+use faultline_scenario::yaml::node::Node;
+
+use super::Reading;
+use crate::chaos_mesh;
+use crate::step::{Hit, Remark, Verdict};
+
+impl Reading<'_> {
+    /// Creates or deletes an object of Chaos Mesh, if that is what a function does.
+    pub(super) fn object(&mut self, arguments: Option<&Node>, function: &str, entry: &Node, name: &str) -> bool {
+        let (Some(arguments), now) = (arguments, self.shell.now()) else { return false };
+        if !arguments.text("group").is_some_and(|group| group.starts_with("chaos-mesh.org")) {
+            return false;
+        }
+        match (function, arguments.get("resource")) {
+            ("create_custom_object", Some(resource)) => {
+                chaos_mesh::object(&mut self.source, resource);
+                // Whether somebody deletes it is for the rollbacks to say.
+                let is_left = |remark: &Remark| remark.text.contains("until somebody deletes the object");
+                self.source.steps.retain(|step| !step.remarks.iter().any(is_left));
+                let called = resource.get("metadata").and_then(|metadata| metadata.text("name")).unwrap_or_default();
+                for hit in std::mem::take(&mut self.source.hits) {
+                    let hit = Hit { at: now + hit.at, until: hit.until.map(|until| now + until), ..hit };
+                    self.objects.push((called.to_owned(), hit));
+                }
+            }
+            ("delete_custom_object", _) => {
+                let called = arguments.text("name").unwrap_or_default();
+                self.objects.retain(|(other, hit)| other != called || hit.at <= now);
+                for (_, hit) in self.objects.iter_mut().filter(|(other, _)| other == called) {
+                    hit.until = Some(hit.until.map_or(now, |until| until.min(now)));
+                }
+                self.source.step(entry.at, name, Verdict::Taken);
+            }
+            _ => return false,
+        }
+        true
+    }
+}

@@ -1,0 +1,261 @@
+//! Functions of the toolkit's packages for Kubernetes, Chaos Mesh, Toxiproxy and AWS.
+
+use std::collections::BTreeMap;
+
+use faultline_scenario::fault::{Fault, Route, Unsynced};
+use faultline_scenario::netem::{Correlated, Loss, Netem};
+use faultline_scenario::units::Share;
+use faultline_types::time::Span;
+
+use crate::deed::Deed;
+use crate::shell::Shell;
+use crate::step::{NO_HOST, NO_PROCESS, Pick, Severity, Whom};
+use crate::toxiproxy;
+use crate::units::{percent, seconds, tc_rate};
+
+/// How long whoever is stopped has to end by himself.
+const GRACE: Span = Span::from_secs(30);
+
+/// Arguments by name; maps and lists as one text.
+pub(super) type Arguments = BTreeMap<String, String>;
+
+/// Does what a function does; `None` if nobody here knows it.
+pub(super) fn call(
+    shell: &mut Shell,
+    line: usize,
+    module: &str,
+    function: &str,
+    arguments: &Arguments,
+) -> Option<Result<(), String>> {
+    let get = |names: &[&str]| {
+        names.iter().find_map(|name| arguments.get(*name)).map(String::as_str).filter(|text| !text.is_empty())
+    };
+    let package = module.split('.').next().unwrap_or_default();
+    let ended = match (package, function) {
+        ("chaosk8s", "remove_deny_all_ingress" | "remove_deny_all_egress") => {
+            Some(function["remove_".len()..].to_owned())
+        }
+        ("chaosk8s", "delete_network_fault" | "uncordon_node") => {
+            Some(format!("mesh:{}", get(&["name"]).unwrap_or_default()))
+        }
+        ("chaostoxi", "delete_toxic") => Some(format!(
+            "toxic:{}:{}",
+            get(&["for_proxy"]).unwrap_or_default(),
+            get(&["toxic_name"]).unwrap_or_default()
+        )),
+        ("chaostoxi", "enable_proxy") => {
+            Some(format!("proxy:{}", get(&["proxy_name", "for_proxy"]).unwrap_or_default()))
+        }
+        _ => None,
+    };
+    let title = format!("{module}.{function}");
+    if let Some(state) = ended {
+        shell.deed(line, &title, &state, Ok(Deed::default()));
+        return Some(Ok(()));
+    }
+    // `start_services` ends what `kill_services` began.
+    if let Some((verb, noun)) = function.split_once('_')
+        && !["chaosk8s", "chaostoxi"].contains(&package)
+        && ["start", "resume", "unpause", "reconnect", "heal"].contains(&verb)
+    {
+        shell.undo(&if package == "chaosaws" { "aws:stop".to_owned() } else { format!("own:{noun}:") }, line);
+        shell.deed(line, &title, "", Ok(Deed::default()));
+        return Some(Ok(()));
+    }
+    if (package, function) == ("chaosk8s", "exec_in_pods") {
+        let pod = get(&["label_selector", "name_pattern"]).unwrap_or_default().to_owned();
+        shell.at(&pod, line, get(&["cmd"]).unwrap_or_default());
+        return Some(Ok(()));
+    }
+    let (state, deed) = match package {
+        "chaosk8s" => kubernetes(function, &get)?,
+        "chaostoxi" => toxic(function, &get)?,
+        "chaosaws" if function == "reboot_msk_broker" => {
+            let names = get(&["broker_ids"])?
+                .split(',')
+                .map(|id| format!("broker{}", id.trim_matches([' ', '[', ']', '"'])))
+                .collect();
+            let fault = Fault::Restart { process: NO_PROCESS, grace: GRACE, delay: Span::ZERO };
+            let deed = Deed::one(fault, Whom { names, ..Whom::default() }).lasting(GRACE);
+            ("aws:msk".to_owned(), Ok(deed))
+        }
+        "chaosaws" => {
+            let names = get(&["instance_id", "instance_ids", "asg_names", "az"])?;
+            let names = names.split(',').map(|name| name.trim_matches([' ', '[', ']', '"']).to_owned()).collect();
+            let number = |name: &str| get(&[name]).and_then(|text| text.parse().ok());
+            let pick = match (number("instance_count"), number("instance_percent")) {
+                (Some(count), _) => Pick::Some(count),
+                (None, Some(percent)) => Pick::Percent(percent),
+                (None, None) if function.contains("random") => Pick::Some(1),
+                (None, None) => Pick::All,
+            };
+            let whom = Whom { names, pick, program: None };
+            let fault = Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Keep };
+            let deed = Deed::one(fault, whom);
+            let deed = if function.starts_with("restart") { deed.lasting(Span::from_secs(60)) } else { deed };
+            let known = [
+                "stop_instance",
+                "stop_instances",
+                "restart_instances",
+                "terminate_instance",
+                "terminate_instances",
+                "stop_random_instances",
+                "terminate_random_instances",
+            ];
+            (format!("aws:{function}"), known.contains(&function).then_some(Ok(deed))?)
+        }
+        _ => by_name(function, &get, line)?,
+    };
+    shell.deed(line, &title, &state, deed);
+    Some(Ok(()))
+}
+
+/// What a function of one's own does to processes, as far as its name says it: `kill_services(num=1)`, `start_services`.
+fn by_name(function: &str, get: &Get<'_>, line: usize) -> Option<Told> {
+    let (verb, noun) = function.split_once('_').unwrap_or((function, "processes"));
+    let name = get(&["label_selector", "name", "host", "hosts", "service", "services", "container", "broker", "pod"]);
+    let count = get(&["num", "count", "qty", "number"]).and_then(|count| count.parse().ok());
+    let pick = count.map_or(Pick::All, Pick::Some);
+    let whom = Whom { names: vec![name.unwrap_or(noun).to_owned()], program: None, pick };
+    let fault = match verb {
+        "kill" | "terminate" | "crash" => Fault::Kill { process: NO_PROCESS },
+        "stop" | "shutdown" => Fault::Stop { process: NO_PROCESS, grace: GRACE },
+        "pause" | "suspend" | "freeze" => Fault::Pause { process: NO_PROCESS },
+        "isolate" | "partition" | "disconnect" => Fault::cut(Route { both_ways: true, ..Route::default() }),
+        _ => return None,
+    };
+    Some((
+        format!("own:{noun}:{line}"),
+        Ok(Deed::one(fault, whom).differs("by its name: what it does stands in Python code")),
+    ))
+}
+
+/// Why a function is not simulated, and what says the same.
+pub(super) fn refusal(module: &str, function: &str) -> String {
+    let has = |words: &[&str]| words.iter().any(|word| function.contains(word) || module.contains(word));
+    let name = format!("{module}.{function}");
+    if has(&["load", "produce_", "consume_"]) {
+        return format!(
+            "`{name}` makes load, which the scenario's `workload` says: its clients write and read all the time"
+        );
+    }
+    if has(&["deployment", "rollout", "image"]) {
+        return format!(
+            "`{name}` brings out an application; for a rolling restart of brokers say `kubectl rollout restart`"
+        );
+    }
+    let module = module.split('.').next().unwrap_or_default();
+    if module == "platform" || has(&["getenv", "listdir", "getcwd", "exists", "stat", "gethostname", "uname"]) {
+        return format!("`{name}` only looks, and changes nothing");
+    }
+    if module == "chaosistio" {
+        return format!("`{name}` hits requests over HTTP, of which neither Kafka nor ZooKeeper has any");
+    }
+    if module == "chaosspring" {
+        return format!(
+            "`{name}` is done by an application's own code: say what comes of it to a client, such as `kill` or `pause`"
+        );
+    }
+    if ["os", "shutil", "pathlib"].contains(&module) {
+        return format!("`{name}` changes files of the machine on which the toolkit runs");
+    }
+    if has(&["topic", "consumer_group"]) {
+        return format!("`{name}` is an administrator's work, which the models do not have");
+    }
+    format!("what `{name}` does stands in Python code; say it as a process, such as `systemctl stop kafka`")
+}
+
+type Get<'a> = dyn Fn(&[&str]) -> Option<&'a str> + 'a;
+type Told = (String, Result<Deed, (Severity, String)>);
+
+fn kubernetes(function: &str, get: &Get<'_>) -> Option<Told> {
+    let name = get(&["name", "name_pattern"]).unwrap_or_default();
+    let labels = get(&["label_selector", "label_selectors", "selector", "labels"]);
+    let mut whom = match labels {
+        Some(labels) => Whom::named(labels.trim_matches(['{', '}'])),
+        None => Whom::named(name.trim_matches(['^', '$', '.', '*'])),
+    };
+    let once = |fault, whom| Ok(Deed::one(fault, whom).lasting(Span::ZERO));
+    let netem = |netem: Netem, whom: Whom| {
+        let route = Route { both_ways: get(&["direction"]) == Some("both"), ..Route::default() };
+        let length = get(&["duration"]).and_then(seconds);
+        let targets =
+            get(&["external_targets"]).into_iter().flat_map(|text| text.split(',')).map(str::to_owned).collect();
+        let deed = Deed::on(Fault::Impair { route, netem }, whom, Whom { names: targets, ..Whom::default() });
+        Ok(Deed { length, ..deed })
+    };
+    let share = |field: &str| Correlated {
+        share: get(&[field, "percent"]).and_then(percent).unwrap_or_default(),
+        correlation: get(&["correlation"]).and_then(percent).unwrap_or_default(),
+    };
+    let deed = match function {
+        "terminate_pods" | "delete_pods" => {
+            let count = get(&["qty"]).and_then(|count| count.parse().ok()).unwrap_or(1);
+            let is_drawn = get(&["rand"]).is_some_and(|rand| rand.eq_ignore_ascii_case("true"));
+            whom.pick = match (get(&["all"]), get(&["mode"]), is_drawn) {
+                (Some("true" | "True"), ..) => Pick::All,
+                (_, Some("percentage"), true) => Pick::Percent(count),
+                (_, Some("percentage"), false) => Pick::FirstPercent(count),
+                (.., true) => Pick::Some(count),
+                (.., false) => Pick::First(count),
+            };
+            match get(&["grace_period"]).and_then(seconds) {
+                Some(Span::ZERO) => once(Fault::Kill { process: NO_PROCESS }, whom),
+                grace => {
+                    let grace = grace.unwrap_or(GRACE);
+                    Ok(Deed::one(Fault::Restart { process: NO_PROCESS, grace, delay: Span::ZERO }, whom).lasting(grace))
+                }
+            }
+        }
+        "kill_microservice" | "remove_service_endpoint" => once(Fault::Kill { process: NO_PROCESS }, whom),
+        "scale_statefulset" | "scale_deployment" | "scale_microservice" => {
+            let effects = match get(&["replicas"]) {
+                Some("0") => Deed::one(Fault::Stop { process: NO_PROCESS, grace: GRACE }, whom),
+                _ => Deed::default(),
+            };
+            return Some((format!("scale:{name}"), Ok(effects)));
+        }
+        "drain_nodes" => Ok(Deed::one(Fault::Stop { process: NO_PROCESS, grace: GRACE }, whom)),
+        "deny_all_ingress" => Ok(Deed::on(Fault::cut(Route::default()), Whom::default(), whom)),
+        "deny_all_egress" => Ok(Deed::one(Fault::cut(Route::default()), whom)),
+        "add_latency" => {
+            let span = |name: &str| get(&[name]).and_then(seconds).unwrap_or_default();
+            netem(Netem { delay: span("latency"), jitter: span("jitter"), ..Netem::default() }, whom)
+        }
+        "set_loss" => netem(Netem { loss: Loss::Random(share("loss")), ..Netem::default() }, whom),
+        "corrupt_packets" => netem(Netem { corrupt: share("corrupt"), ..Netem::default() }, whom),
+        "duplicate_packets" => {
+            let duplicate = Correlated { correlation: Share::NONE, ..share("duplicate") };
+            netem(Netem { duplicate, ..Netem::default() }, whom)
+        }
+        "set_bandwidth" => netem(Netem { rate: Some(tc_rate(get(&["rate"])?)?.0), ..Netem::default() }, whom),
+        _ => return None,
+    };
+    let is_policy = function.starts_with("deny_all_");
+    Some((if is_policy { function.to_owned() } else { format!("mesh:{name}") }, deed))
+}
+
+fn toxic(function: &str, get: &Get<'_>) -> Option<Told> {
+    let proxy = get(&["for_proxy", "proxy_name"]).unwrap_or_default();
+    if function == "disable_proxy" {
+        return Some((format!("proxy:{proxy}"), Ok(toxiproxy::down(proxy))));
+    }
+    let kind = match function {
+        "create_latency_toxic" => "latency",
+        "create_bandwith_degradation_toxic" => "bandwidth",
+        "create_timeout_toxic" => "timeout",
+        "create_slicer_toxic" => "slicer",
+        "create_limiter_toxic" => "limit_data",
+        "create_slow_connection_close_toxic" => "slow_close",
+        "create_toxic" => get(&["toxic_type"])?,
+        _ => return None,
+    };
+    let inner = get(&["attributes"]).unwrap_or_default();
+    let attribute = |name: &str| {
+        let own = get(&[name]).or_else(|| inner.split(',').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('=')));
+        own.and_then(|text| text.parse().ok())
+    };
+    let upstream = get(&["stream"]) == Some("upstream");
+    let name = get(&["toxic_name"]).unwrap_or_default();
+    Some((format!("toxic:{proxy}:{name}"), toxiproxy::toxic(kind, upstream, proxy, attribute)))
+}

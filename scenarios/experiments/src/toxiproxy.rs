@@ -1,0 +1,211 @@
+//! Toxiproxy: toxics, from its command line, its interface over HTTP, and files of proxies.
+//!
+//! A proxy stands between the clients of one port and the server behind it. It is known here by its name, which says who the server is.
+
+use faultline_scenario::fault::{Fault, Mode, Ports, Route};
+use faultline_scenario::nearest::hint;
+use faultline_scenario::netem::Netem;
+use faultline_scenario::yaml::node::Node;
+use faultline_types::time::Span;
+
+use super::blade::flags;
+use super::called::is_kafkas;
+use super::deed::Deed;
+use super::document::{self, Source, items};
+use super::step::{Experiment, Hit, Severity, Verdict, Whom};
+use super::{Given, Problem, ports};
+
+const TYPES: &[&str] = &["latency", "bandwidth", "slow_close", "timeout", "reset_peer", "slicer", "limit_data"];
+
+/// Who stands behind a proxy: whom its name means, or else the machine that it leads to.
+pub(super) fn server(proxy: &str, upstream: &str) -> String {
+    let (host, _) = upstream.rsplit_once(':').unwrap_or((upstream, ""));
+    if !is_kafkas(proxy) && is_kafkas(host) { host.to_owned() } else { proxy.to_owned() }
+}
+
+/// What a toxic does: `attribute` gives the values that its type has.
+///
+/// # Errors
+/// There is no such toxic, or it is not modelled.
+pub(super) fn toxic(
+    kind: &str,
+    upstream: bool,
+    proxy: &str,
+    attribute: impl Fn(&str) -> Option<u64>,
+) -> Result<Deed, (Severity, String)> {
+    let server = Whom::named(proxy);
+    let mut ports = Vec::new();
+    // A proxy is in front of one port; without one in its name that of its kind is meant.
+    let port =
+        if proxy.to_lowercase().contains("zoo") || proxy.to_lowercase().starts_with("zk") { "2181" } else { "9092" };
+    ports::read(port, &mut ports).map_err(|text| (Severity::Notice, text))?;
+    let ports =
+        if upstream { Ports { dst: ports, ..Ports::default() } } else { Ports { src: ports, ..Ports::default() } };
+    let route = Route { ports, ..Route::default() };
+    let on = |fault| {
+        if upstream { Deed::on(fault, Whom::default(), server.clone()) } else { Deed::one(fault, server.clone()) }
+    };
+    let ms = |name| Span::from_ms(attribute(name).unwrap_or(0).min(1_000_000_000));
+    match kind {
+        "latency" => {
+            let netem = Netem { delay: ms("latency"), jitter: ms("jitter"), keep_order: true, ..Netem::default() };
+            if netem.delay == Span::ZERO && netem.jitter == Span::ZERO {
+                return Err((Severity::Error, "`latency` without the attribute `latency` does nothing".to_owned()));
+            }
+            Ok(on(Fault::Impair { route, netem }))
+        }
+        "bandwidth" => {
+            let rate = attribute("rate").filter(|rate| *rate > 0).and_then(|rate| rate.checked_mul(8_000));
+            let rate = rate.ok_or((Severity::Error, "`bandwidth` needs the attribute `rate` in KB/s".to_owned()))?;
+            Ok(on(Fault::Impair { route, netem: Netem { rate: Some(rate), ..Netem::default() } }))
+        }
+        "timeout" => {
+            Ok(on(Fault::cut(route)).differs("data under way arrives after the cut; toxiproxy throws it away"))
+        }
+        "reset_peer" => Ok(on(Fault::Cut { route, mode: Mode::Reset })),
+        "slow_close" | "slicer" | "limit_data" => Err((
+            Severity::Notice,
+            format!("`{kind}` works on parts of a stream, which the simulated TCP does not have"),
+        )),
+        other => {
+            Err((Severity::Error, format!("toxiproxy has no toxic `{other}`{}", hint(other, TYPES.iter().copied()))))
+        }
+    }
+}
+
+/// A proxy that is switched off: it refuses, and closes what is there.
+pub(super) fn down(proxy: &str) -> Deed {
+    let port = if proxy.to_lowercase().contains("zoo") || proxy.to_lowercase().starts_with("zk") { 2181 } else { 9092 };
+    let route =
+        Route { ports: ports::both(vec![faultline_types::id::Port(port)]), both_ways: true, ..Route::default() };
+    Deed::one(Fault::Cut { route, mode: Mode::Reset }, Whom::named(proxy))
+}
+
+/// What `toxiproxy-cli` was told.
+pub(super) enum Command {
+    /// A toxic of this name, or a proxy that is down.
+    Begin(String, Deed),
+    /// The toxic of that name is gone; without one, all of the proxy.
+    End(String),
+    /// A proxy is switched off or on.
+    Toggle(String),
+    Aside,
+}
+
+/// Reads a command line.
+///
+/// # Errors
+/// What the tool refuses, or what is not modelled.
+pub(super) fn command(words: &[String]) -> Result<Command, (Severity, String)> {
+    let (flags, operands) = flags(words);
+    let get = |names: &[&str]| names.iter().find_map(|name| flags.get(*name)).map(String::as_str);
+    let mut operands = operands.into_iter();
+    match operands.next().unwrap_or_default() {
+        "toggle" => Ok(Command::Toggle(operands.next().unwrap_or_default().to_owned())),
+        "toxic" | "t" => {
+            let verb = operands.next().unwrap_or_default();
+            // `-d` and `-u` take no value, and the proxy stands behind them.
+            let swallowed = get(&["d", "downstream", "u", "upstream"]).filter(|word| !word.is_empty());
+            let proxy = operands.next().or(swallowed).unwrap_or_default();
+            let upstream = flags.contains_key("u") || flags.contains_key("upstream");
+            let kind = get(&["t", "type"]).unwrap_or_default();
+            let way = if upstream { "upstream" } else { "downstream" };
+            let name = get(&["n", "toxicName"]).map_or_else(|| format!("{kind}_{way}"), str::to_owned);
+            let state = format!("toxic:{proxy}:{name}");
+            match verb {
+                "add" | "a" => {
+                    // Several `-a` stand behind one another; the last one is in the flags.
+                    let attributes: Vec<&str> =
+                        words.iter().filter(|word| word.contains('=')).map(String::as_str).collect();
+                    let attribute = |name: &str| {
+                        attributes
+                            .iter()
+                            .find_map(|a| a.trim_start_matches('-').strip_prefix(name)?.strip_prefix('=')?.parse().ok())
+                    };
+                    let mut deed = toxic(kind, upstream, proxy, attribute)?;
+                    if get(&["toxicity", "tox"]).is_some_and(|share| share != "1" && share != "1.0") {
+                        deed = deed.differs("all connections are hit, not a share of them");
+                    }
+                    Ok(Command::Begin(state, deed))
+                }
+                "remove" | "delete" | "r" | "d" => Ok(Command::End(state)),
+                _ => Ok(Command::Aside),
+            }
+        }
+        _ => Ok(Command::Aside),
+    }
+}
+
+/// Whether a document is a list of proxies.
+pub(super) fn is_mine(document: &Node) -> bool {
+    let first = items(Some(document)).first();
+    first.is_some_and(|proxy| proxy.get("upstream").is_some() && proxy.get("listen").is_some())
+}
+
+/// Reads a file of proxies. Most have no toxics: then nothing goes wrong.
+pub(super) fn read(text: &str, _given: &Given) -> Result<Experiment, Problem> {
+    let mut source = Source::new(text);
+    for proxy in document::documents(text)?.iter().flat_map(|document| items(Some(document))) {
+        source.only(proxy, &["name", "listen", "upstream", "enabled", "toxics"], "a proxy");
+        let name = proxy.text("name").unwrap_or_default();
+        if name.is_empty() {
+            source.wrong(proxy.at, "`name` is missing");
+        }
+        let name = server(name, proxy.text("upstream").unwrap_or_default());
+        let mut all = Vec::new();
+        if proxy.text("enabled") == Some("false") {
+            all.push((proxy, Ok(down(&name))));
+        }
+        for toxic in items(proxy.get("toxics")) {
+            source.only(toxic, &["name", "type", "stream", "toxicity", "attributes"], "a toxic");
+            let attributes = toxic.get("attributes");
+            for (key, value) in attributes.map(Node::entries).unwrap_or_default() {
+                if value.scalar().is_some_and(|text| text.parse::<u64>().is_err()) {
+                    let text = value.scalar().unwrap_or_default();
+                    source.wrong(value.at, format!("`{}: {text}`: expected a whole number", key.name));
+                }
+            }
+            // `1000.0` is refused by toxiproxy, and meant all the same.
+            let whole = |text: &str| text.split_once('.').map_or(text, |(whole, _)| whole).parse().ok();
+            let attribute = |name: &str| attributes?.text(name).and_then(whole);
+            let upstream = toxic.text("stream") == Some("upstream");
+            all.push((toxic, self::toxic(toxic.text("type").unwrap_or_default(), upstream, &name, attribute)));
+        }
+        for (node, deed) in &all {
+            match deed {
+                Ok(deed) => {
+                    for effect in deed.effects.clone() {
+                        let (fault, whom, toward) = (effect.fault, effect.whom, effect.toward);
+                        source.hits.push(Hit {
+                            line: node.at.line,
+                            words: String::new(),
+                            at: Span::ZERO,
+                            until: None,
+                            fault,
+                            whom,
+                            toward,
+                        });
+                    }
+                    let verdict = if deed.differences.is_empty() {
+                        Verdict::Taken
+                    } else {
+                        Verdict::Differs(deed.differences.join("; "))
+                    };
+                    source.step(node.at, format!("proxy {name}"), verdict);
+                }
+                Err((severity, text)) => {
+                    if *severity > Severity::Notice {
+                        source.remark(node.at, *severity, text.clone());
+                    }
+                    source.step(node.at, format!("proxy {name}"), Verdict::Refused(text.clone()));
+                }
+            }
+        }
+        if all.is_empty() {
+            source.step(proxy.at, format!("proxy {name}"), Verdict::Aside);
+        }
+    }
+    let Source { steps, hits, .. } = source;
+    let title = "Proxies of toxiproxy".to_owned();
+    Ok(Experiment { title, steps, hits, ..Experiment::default() }.tidy())
+}

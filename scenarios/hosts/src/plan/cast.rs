@@ -1,0 +1,92 @@
+//! Roles: who may fill them. Who does is known when a fault begins.
+
+use faultline_scenario::deployment::Deployment;
+use faultline_scenario::fault::{Fault, ProcessSelector};
+use faultline_types::id::{ProcessId, Topic, TopicPartition};
+
+use super::Holder;
+
+/// More casts than this are not planned for.
+const MOST: usize = 100;
+
+/// Who fills the roles that a fault names, in one of the possible ways.
+pub(super) struct Cast {
+    roles: Vec<(ProcessSelector, ProcessId)>,
+    pub(super) holders: Vec<Holder>,
+}
+
+impl Cast {
+    /// Returns the process that a selector means in this cast.
+    pub(super) fn resolve(&self, selector: ProcessSelector, deployment: &Deployment) -> Option<ProcessId> {
+        let holder = self.roles.iter().find(|(role, _)| *role == selector).map(|(_, process)| *process);
+        holder.or_else(|| selector.fixed(deployment))
+    }
+}
+
+/// All possible casts of a fault; one without holders if it names no role.
+pub(super) fn casts(fault: &Fault, deployment: &Deployment) -> Result<Vec<Cast>, String> {
+    let mut named: Vec<ProcessSelector> = Vec::new();
+    for selector in fault.clone().processes_mut() {
+        if selector.fixed(deployment).is_none() && !named.contains(selector) {
+            named.push(*selector);
+        }
+    }
+    let mut casts: Vec<Vec<(ProcessSelector, ProcessId)>> = vec![Vec::new()];
+    for selector in named {
+        let candidates: Vec<ProcessId> = match selector {
+            ProcessSelector::ZooKeeperLeader => deployment.zookeepers().map(|(_, process)| process).collect(),
+            // In KRaft mode it is no broker.
+            ProcessSelector::Controller if deployment.controllers().next().is_some() => {
+                deployment.controllers().map(|(_, process)| process).collect()
+            }
+            _ => deployment.brokers().map(|(_, process)| process).collect(),
+        };
+        let with = |cast: &Vec<_>| -> Vec<Vec<_>> {
+            candidates.iter().map(|process| [&cast[..], &[(selector, *process)]].concat()).collect()
+        };
+        casts = casts.iter().flat_map(with).collect();
+        if casts.len() > MOST {
+            return Err("it names too many roles at once".to_owned());
+        }
+    }
+    let cast = |cast: Vec<(ProcessSelector, ProcessId)>| {
+        let holder = |(role, process)| Holder { role: word(role), process: deployment.name(process).to_owned() };
+        Cast { holders: cast.iter().copied().map(holder).collect(), roles: cast }
+    };
+    Ok(casts.into_iter().map(cast).collect())
+}
+
+/// A role in one word.
+fn word(role: ProcessSelector) -> String {
+    match role {
+        ProcessSelector::ZooKeeperLeader => "zk-leader".to_owned(),
+        ProcessSelector::LeaderOf(partition) => format!("leader-of-{partition}"),
+        _ => "controller".to_owned(),
+    }
+}
+
+/// The role that a word of a [`Holder`] names.
+pub fn role(word: &str) -> Option<ProcessSelector> {
+    match word {
+        "controller" => Some(ProcessSelector::Controller),
+        "zk-leader" => Some(ProcessSelector::ZooKeeperLeader),
+        _ => {
+            let (topic, partition) = word.strip_prefix("leader-of-")?.rsplit_once('-')?;
+            Some(ProcessSelector::LeaderOf(TopicPartition {
+                topic: Topic::parse(topic)?,
+                partition: partition.parse().ok()?,
+            }))
+        }
+    }
+}
+
+#[test]
+fn a_role_is_read_as_it_is_written() {
+    let partition = TopicPartition { topic: Topic(1), partition: 3 };
+    for selector in
+        [ProcessSelector::Controller, ProcessSelector::ZooKeeperLeader, ProcessSelector::LeaderOf(partition)]
+    {
+        assert_eq!(role(&word(selector)), Some(selector));
+    }
+    assert_eq!(role("leader-of-everything"), None);
+}

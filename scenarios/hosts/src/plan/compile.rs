@@ -1,0 +1,238 @@
+//! The compiler: whom each fault hits, and what that means on each host.
+
+use std::collections::BTreeMap;
+
+use faultline_scenario::Scenario;
+use faultline_scenario::deployment::Deployment;
+use faultline_scenario::fault::{Fault, scope};
+use faultline_scenario::nearest::hint;
+use faultline_scenario::schedule::{Schedule, Timed};
+use faultline_types::id::{FaultId, HostId, ProcessId};
+use faultline_types::time::Span;
+
+use super::cast::casts;
+use super::line::{self, Impairment};
+use super::{Deed, Holder, HostPlan, Plan, Refusal, Step, cut, server};
+use crate::inventory::{Inventory, RealHost};
+
+/// The user of a plan.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Purpose {
+    /// `sim bridge`: the inventory has every address.
+    Bridge,
+    /// `sim export`: there is no inventory, so addresses and the data directory are shell variables.
+    Export,
+}
+
+/// The shell expression for a host's IPv4 address in an exported script.
+pub fn address_variable(host: HostId) -> String {
+    format!("${{ADDRESS_{}}}", host.0)
+}
+
+/// An address as it appears in a command.
+pub(super) struct Address {
+    pub(super) text: String,
+    pub(super) is_v4: bool,
+}
+
+/// Remarks, each with the fault that it is about.
+type Remarks = Vec<(FaultId, String)>;
+
+/// Where deeds are found a place.
+pub(super) struct Stage<'a> {
+    pub(super) scenario: &'a Scenario,
+    pub(super) deployment: &'a Deployment,
+    /// By [`HostId`].
+    hosts: Vec<Option<&'a RealHost>>,
+    purpose: Purpose,
+}
+
+impl<'a> Stage<'a> {
+    /// The real host; `None` if it is to be left alone.
+    pub(super) fn host(&self, host: HostId) -> Option<&'a RealHost> {
+        self.hosts.get(usize::from(host.0)).copied().flatten()
+    }
+
+    /// The addresses at which other hosts reach a host.
+    pub(super) fn addresses(&self, host: HostId) -> Vec<Address> {
+        if self.purpose == Purpose::Export {
+            return vec![Address { text: address_variable(host), is_v4: true }];
+        }
+        let addresses = self.host(host).into_iter().flat_map(|host| &host.addresses);
+        addresses.map(|address| Address { text: address.to_string(), is_v4: address.is_ipv4() }).collect()
+    }
+
+    /// The active periods of a periodic fault, relative to its beginning.
+    pub(super) fn cycles(&self, duration: Span, on: Span, off: Span) -> Result<Vec<(Span, Span)>, String> {
+        // The bridge sends an order for each step; an exported script runs them on the host.
+        let most = if self.purpose == Purpose::Export { 10_000 } else { 200 };
+        let period = on + off;
+        if period == Span::ZERO || duration.as_ns() / period.as_ns() >= most || on < Span::from_ms(100) {
+            return Err(format!("it comes and goes too fast: at most {most} times, and for 100ms or longer"));
+        }
+        let starts = (0..).map(|cycle| period * cycle).take_while(|start| *start < duration);
+        Ok(starts.map(|start| (start, (start + on).min(duration))).collect())
+    }
+
+    /// A process and its host.
+    pub(super) fn process(&self, id: ProcessId) -> Result<(HostId, &'a RealHost, &'a str), String> {
+        let process = self.deployment.process(id).ok_or("there is no such process")?;
+        let name = &process.name;
+        let host = self.host(process.host).ok_or_else(|| format!("the host of {name} is not in the inventory"))?;
+        if host.service(name).is_none() {
+            return Err(format!("the inventory does not say how {name} is found: `processes` of `{}`", host.name));
+        }
+        Ok((process.host, host, name))
+    }
+}
+
+/// What a fault does.
+pub(super) enum Act {
+    /// Something by itself.
+    Deed(Deed),
+    /// Something that goes together with others of its kind.
+    Impair(Impairment),
+}
+
+/// An act with its place, and its time from the beginning of the fault where that is not the whole fault.
+pub(super) struct Move {
+    pub(super) host: HostId,
+    pub(super) act: Act,
+    pub(super) time: Option<(Span, Span)>,
+}
+
+impl Move {
+    pub(super) fn new(host: HostId, deed: Deed) -> Self {
+        Self { host, act: Act::Deed(deed), time: None }
+    }
+}
+
+/// The steps of every host.
+///
+/// # Errors
+/// Servers of the scenario whose hosts are not in the inventory, each with the nearest name that is.
+pub fn compile(scenario: &Scenario, schedule: &Schedule, inventory: &Inventory) -> Result<Plan, Vec<String>> {
+    let names: Vec<&str> = inventory.hosts.iter().map(|host| host.name.as_str()).collect();
+    check_hosts(scenario, &scenario.deployment(), &names)?;
+    let (mut plan, remarks) = compile_for(Purpose::Bridge, scenario, schedule, inventory);
+    for (_, remark) in remarks {
+        if !plan.remarks.contains(&remark) {
+            plan.remarks.push(remark);
+        }
+    }
+    Ok(plan)
+}
+
+/// Compiles the steps of every host, and returns the remarks next to the plan.
+pub fn compile_for(
+    purpose: Purpose,
+    scenario: &Scenario,
+    schedule: &Schedule,
+    inventory: &Inventory,
+) -> (Plan, Remarks) {
+    let deployment = scenario.deployment();
+    let hosts: Vec<Option<&RealHost>> = scenario.topology.hosts.iter().map(|host| inventory.host(&host.name)).collect();
+    let mut remarks = Remarks::new();
+    let mut plan = Plan {
+        scenario: scenario.name.clone(),
+        hosts: Vec::new(),
+        refused: Vec::new(),
+        remarks: Vec::new(),
+        end: Span::ZERO,
+    };
+    let mut steps: BTreeMap<HostId, Vec<Step>> = BTreeMap::new();
+    let mut impairments: Vec<(HostId, Vec<Holder>, Impairment)> = Vec::new();
+    for timed in &schedule.faults {
+        let seen = scenario.seen_from(timed.cluster);
+        let deployment = deployment.seen_from(timed.cluster);
+        let stage = Stage { scenario: &seen, deployment: &deployment, hosts: hosts.clone(), purpose };
+        let mut own = Vec::new();
+        match moves(timed, &stage, &mut own) {
+            Ok(moves) => {
+                remarks.extend(own.into_iter().map(|remark| (timed.id, remark)));
+                for (holders, text, Move { host, act, time }) in moves {
+                    let (at, until) =
+                        time.map_or((timed.at, timed.end()), |(from, to)| (timed.at + from, timed.at + to));
+                    match act {
+                        Act::Deed(deed) => {
+                            let faults = vec![timed.id];
+                            let step = Step { at, until, faults, text, only_if: holders, deed };
+                            steps.entry(host).or_default().push(step);
+                        }
+                        Act::Impair(impairment) => impairments.push((host, holders, impairment)),
+                    }
+                }
+            }
+            Err(reason) => plan.refused.push(Refusal { fault: timed.id, text: timed.text(scenario), reason }),
+        }
+    }
+    let (shaped, refused) = line::steps(impairments, schedule, scenario, purpose);
+    shaped.into_iter().for_each(|(host, step)| steps.entry(host).or_default().push(step));
+    plan.refused.extend(refused);
+    plan.refused.sort_by_key(|refusal| refusal.fault);
+    for (host, mut steps) in steps {
+        steps.sort_by_key(|step| (step.at, step.until));
+        plan.end = plan.end.max(steps.iter().map(|step| step.until).max().unwrap_or(Span::ZERO));
+        plan.hosts.extend(hosts[usize::from(host.0)].map(|host| HostPlan { host: host.clone(), steps }));
+    }
+    (plan, remarks)
+}
+
+/// Hosts of servers have to be there. Others may be left out: they are left alone.
+pub fn check_hosts(scenario: &Scenario, deployment: &Deployment, names: &[&str]) -> Result<(), Vec<String>> {
+    let mut missing = Vec::new();
+    for (id, host) in scenario.topology.host_ids().zip(&scenario.topology.hosts) {
+        let server = deployment.on_host(id).find(|process| process.is_server());
+        if let Some(server) = server.filter(|_| !names.contains(&host.name.as_str())) {
+            let free = names.iter().copied().filter(|name| scenario.topology.host(name).is_none());
+            let hint = hint(&host.name, free);
+            missing.push(format!("`{}`, the host of {}, is not in the inventory{hint}", host.name, server.name));
+        }
+    }
+    if missing.is_empty() { Ok(()) } else { Err(missing) }
+}
+
+/// What a fault comes to, for every cast of its roles.
+fn moves(
+    timed: &Timed,
+    stage: &Stage<'_>,
+    remarks: &mut Vec<String>,
+) -> Result<Vec<(Vec<Holder>, String, Move)>, String> {
+    if timed.is_permanent() {
+        return Err("a fault on real hosts is always rolled back: replace `for: forever` with a duration".to_owned());
+    }
+    let (mut all, mut has_effect) = (Vec::new(), false);
+    for cast in casts(&timed.fault, stage.deployment)? {
+        let (scope, text) = scope::of(&timed.fault, stage.scenario, stage.deployment, |selector| {
+            cast.resolve(selector, stage.deployment)
+        });
+        // In this cast both ends are one host. The other casts still apply.
+        let joins_hosts = timed.fault.route().is_some() || matches!(timed.fault, Fault::Partition { .. });
+        if joins_hosts && scope.links.is_empty() {
+            continue;
+        }
+        has_effect = true;
+        let text = timed.name.as_ref().map_or(text.clone(), |name| format!("{name}: {text}"));
+        let moves = match &timed.fault {
+            Fault::Impair { netem, route } => {
+                remarks.extend(super::netem::remarks(netem));
+                line::impair(timed, netem, &route.ports, &scope.links, stage)?
+            }
+            Fault::Cut { .. }
+            | Fault::Partition { .. }
+            | Fault::MtuHole { .. }
+            | Fault::FlowLoss { .. }
+            | Fault::Flap { .. }
+            | Fault::RouteLost { .. }
+            | Fault::LinkDown { .. }
+            | Fault::ResetConnections(_) => cut::moves(timed, &scope.links, stage, remarks)?,
+            _ => server::moves(timed, &scope, stage, remarks)?,
+        };
+        all.extend(moves.into_iter().map(|one| (cast.holders.clone(), text.clone(), one)));
+    }
+    match (all.is_empty(), has_effect) {
+        (false, _) => Ok(all),
+        (true, true) => Err("none of the hosts that it would change is in the inventory".to_owned()),
+        (true, false) => Err("both of its ends are the same host".to_owned()),
+    }
+}

@@ -1,0 +1,200 @@
+//! Processes, disks and clocks. What cannot be done to a host, or not be taken back, is refused.
+
+use faultline_scenario::fault::Fault;
+use faultline_scenario::schedule::Timed;
+use faultline_types::id::{HostId, ProcessId};
+use faultline_types::observation::FaultScope;
+use faultline_types::time::Span;
+
+use super::Deed;
+use super::compile::{Act, Move, Stage};
+use crate::inventory::{Inside, RealHost, Service};
+
+/// What the fault does on each host.
+pub(super) fn moves(
+    timed: &Timed,
+    scope: &FaultScope,
+    stage: &Stage<'_>,
+    remarks: &mut Vec<String>,
+) -> Result<Vec<Move>, String> {
+    let each = |deed: fn(String) -> Deed| on_processes(&scope.processes, stage, deed);
+    match &timed.fault {
+        Fault::Kill { .. } => {
+            check_starts(&scope.processes, stage)?;
+            each(|process| Deed::Kill { process })
+        }
+        Fault::Stop { grace, .. } => {
+            check_starts(&scope.processes, stage)?;
+            let grace = seconds(*grace);
+            on_processes(&scope.processes, stage, |process| Deed::Stop { process, grace, again: None })
+        }
+        Fault::Restart { grace, delay, .. } => {
+            check_starts(&scope.processes, stage)?;
+            // It lasts as long as the process may take to end, and waits before its start.
+            let whole = (Span::ZERO, timed.duration.max(*grace + *delay + Span::from_secs(2)));
+            let (grace, again) = (seconds(*grace), Some(seconds(*delay)));
+            let moves = on_processes(&scope.processes, stage, |process| Deed::Stop { process, grace, again })?;
+            Ok(moves.into_iter().map(|one| Move { time: Some(whole), ..one }).collect())
+        }
+        Fault::Pause { .. } => each(|process| Deed::Pause { process }),
+        Fault::Gc { pause, period, .. } => {
+            let mut moves = Vec::new();
+            for time in stage.cycles(timed.duration, *pause, period.saturating_sub(*pause))? {
+                let paused = each(|process| Deed::Pause { process })?;
+                moves.extend(paused.into_iter().map(|one| Move { time: Some(time), ..one }));
+            }
+            Ok(moves)
+        }
+        Fault::FillDisk { leave, .. } => on_hosts(&scope.hosts, stage, |host| {
+            Ok(vec![Deed::Fill { directory: disk(host)?.to_owned(), leave: *leave }])
+        }),
+        Fault::DiskRate { read, write, iops, .. } => {
+            let bound = |name: &str, value: Option<u64>| value.map(|value| format!("{name}={value}"));
+            let iops = iops.map(u64::from);
+            let bounds = [bound("rbps", *read), bound("wbps", *write), bound("riops", iops), bound("wiops", iops)];
+            limit(&scope.hosts, &bounds.into_iter().flatten().collect::<Vec<_>>().join(" "), stage)
+        }
+        Fault::SlowDisk { read, sync, .. } => {
+            remarks.push(
+                "slow-disk becomes an IOPS limit, since cgroups cannot add latency: the limit is what sequential requests \
+                 would reach"
+                    .to_owned(),
+            );
+            let requests = |name: &str, time: Span| {
+                (time != Span::ZERO).then(|| format!("{name}={}", (1_000_000_000 / time.as_ns()).max(1)))
+            };
+            let bounds = [requests("riops", *read), requests("wiops", *sync)];
+            limit(&scope.hosts, &bounds.into_iter().flatten().collect::<Vec<_>>().join(" "), stage)
+        }
+        Fault::ClockJump { by_ns, .. } => clocks(&scope.hosts, *by_ns, stage),
+        Fault::ClockStrobe { by_ns, period, .. } => {
+            let moves = clocks(&scope.hosts, *by_ns, stage)?;
+            let times = stage.cycles(timed.duration, *period, *period)?;
+            let at = |time: (Span, Span)| moves.iter().map(move |one| Move { time: Some(time), ..one.again() });
+            Ok(times.into_iter().flat_map(at).collect())
+        }
+        other => Err(why_not(other).to_owned()),
+    }
+}
+
+impl Move {
+    /// The same deed once more.
+    fn again(&self) -> Self {
+        let act = match &self.act {
+            Act::Deed(deed) => Act::Deed(deed.clone()),
+            Act::Impair(impairment) => Act::Impair(impairment.clone()),
+        };
+        Self { host: self.host, act, time: self.time }
+    }
+}
+
+/// Why a fault has no counterpart, and what comes near.
+fn why_not(fault: &Fault) -> &'static str {
+    match fault {
+        Fault::HostCrash { .. } => {
+            "only a switch for its power does that; `kill` with a `cut` of the host comes near, but its page cache survives"
+        }
+        Fault::LoseDisk { .. } => "Faultline deletes no data on real hosts",
+        Fault::DamageIndexes { .. } => "Faultline corrupts no files on real hosts",
+        Fault::StallDisk { .. } => {
+            "a frozen file system may stop whatever has to thaw it; `limit-disk` with 1 request a second comes near"
+        }
+        Fault::FailDisk { .. } => "it needs a volume on dm-flakey; `fill-disk` and `limit-disk` are available",
+        Fault::Dns { .. } => "Faultline changes no resolver; a `cut` between the two hosts comes near",
+        Fault::Cpu { .. } => "how long a model thinks about an input has no counterpart; `gc` comes near",
+        Fault::ClockDrift { .. } => "the kernel's clock can be made to drift by 500ppm only; `clock-jump` can be had",
+        Fault::AuthFailed { .. } => "it happens inside of the ZooKeeper client",
+        Fault::DeleteController => {
+            "the bridge writes nothing into ZooKeeper; `zookeeper-shell.sh` can `delete /controller`"
+        }
+        Fault::Reconfigure { .. } => "Faultline changes no configuration on real hosts",
+        Fault::AddController { .. } | Fault::RemoveController { .. } => {
+            "Faultline changes no configuration on real hosts: run `kafka-metadata-quorum.sh` by hand at that time"
+        }
+        Fault::UpgradeKraftVersion => {
+            "Faultline changes no configuration on real hosts: run `kafka-features.sh` by hand at that time"
+        }
+        Fault::FailOver { .. } => "the bridge does not know how your clients fail over: do it by hand at that time",
+        Fault::FailBack { .. } => "the bridge does not know how your clients go home: do it by hand at that time",
+        Fault::Redirect { .. } => "the bridge changes nobody's names: do it in your own name server at that time",
+        _ => "it has no counterpart on real hosts",
+    }
+}
+
+/// Ended without anybody who starts it again, a process would be gone for good.
+fn check_starts(processes: &[ProcessId], stage: &Stage<'_>) -> Result<(), String> {
+    for id in processes {
+        let (_, host, name) = stage.process(*id)?;
+        if let Some(Service::Process { start: None, .. }) = host.service(name) {
+            return Err(format!("nobody would start {name} again: give `start` beside how it is found"));
+        }
+    }
+    Ok(())
+}
+
+fn seconds(span: Span) -> u64 {
+    span.as_ms().div_ceil(1_000)
+}
+
+fn on_processes(
+    processes: &[ProcessId],
+    stage: &Stage<'_>,
+    deed: impl Fn(String) -> Deed,
+) -> Result<Vec<Move>, String> {
+    let (mut moves, mut services) = (Vec::new(), Vec::new());
+    for id in processes {
+        let (host, real, name) = stage.process(*id)?;
+        // The broker and the controller of a combined node are one service, which gets one signal.
+        if !services.contains(&(host, real.service(name))) {
+            services.push((host, real.service(name)));
+            moves.push(Move::new(host, deed(name.to_owned())));
+        }
+    }
+    Ok(moves)
+}
+
+fn on_hosts(
+    hosts: &[HostId],
+    stage: &Stage<'_>,
+    deeds: impl Fn(&RealHost) -> Result<Vec<Deed>, String>,
+) -> Result<Vec<Move>, String> {
+    let mut moves = Vec::new();
+    for host in hosts {
+        let name = stage.scenario.topology.host_name(*host);
+        let real = stage.host(*host).ok_or_else(|| format!("{name} is not in the inventory"))?;
+        moves.extend(deeds(real)?.into_iter().map(|deed| Move::new(*host, deed)));
+    }
+    Ok(moves)
+}
+
+fn disk(host: &RealHost) -> Result<&str, String> {
+    host.disk
+        .as_deref()
+        .ok_or_else(|| format!("the inventory does not say where the disk of `{}` is: `disk`", host.name))
+}
+
+fn limit(hosts: &[HostId], bounds: &str, stage: &Stage<'_>) -> Result<Vec<Move>, String> {
+    on_hosts(hosts, stage, |host| {
+        let directory = disk(host)?;
+        if host.processes.is_empty() {
+            return Err(format!("the inventory names no process of `{}` that could be slowed: `processes`", host.name));
+        }
+        let slow = |(process, _): &(String, Service)| Deed::LimitDisk {
+            process: process.clone(),
+            directory: directory.to_owned(),
+            bounds: bounds.to_owned(),
+        };
+        // A second limit on the same service would save the first one as the value to restore.
+        let is_first = |(name, service): &&(String, Service)| {
+            host.processes.iter().find(|(_, other)| other == service).is_some_and(|(first, _)| first == name)
+        };
+        Ok(host.processes.iter().filter(is_first).map(slow).collect())
+    })
+}
+
+fn clocks(hosts: &[HostId], by_ns: i64, stage: &Stage<'_>) -> Result<Vec<Move>, String> {
+    on_hosts(hosts, stage, |host| match host.way.inside {
+        Inside::Machine => Ok(vec![Deed::MoveClock { by_ns }]),
+        _ => Err(format!("`{}` has no clock of its own: it is that of the machine", host.name)),
+    })
+}

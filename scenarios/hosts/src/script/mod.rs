@@ -1,0 +1,201 @@
+//! The steps of a host as a shell script: people review it and run it by hand, and `sim bridge run` runs the same.
+//!
+//! What differs from plan to plan comes first, and is written here. The rest is the same everywhere: `faults.sh` knows how each thing is
+//! done, taken back and found missing, `host.sh` carries steps out and sees to it that nothing stays.
+
+mod deed;
+
+use std::fmt::Write as _;
+
+use faultline_scenario::units::show_span;
+use faultline_types::time::Span;
+
+use super::inventory::{Engine, Find, Inside, RealHost, Service};
+use super::plan::{Holder, HostPlan, Purpose, Step};
+pub use deed::{Shell, shell};
+
+/// What is the same in every script.
+pub const LIBRARY: &str = concat!(include_str!("faults.sh"), include_str!("host.sh"));
+
+/// A step with its commands.
+pub struct Action {
+    pub at: Span,
+    pub until: Span,
+    pub text: String,
+    pub only_if: Vec<Holder>,
+    pub shell: Shell,
+}
+
+/// The script of a host, and of the scenario whose part it is.
+pub fn script(scenario: &str, plan: &HostPlan) -> String {
+    let HostPlan { host, steps } = plan;
+    let action = |(number, step): (usize, &Step)| {
+        let Step { at, until, text, only_if, deed, .. } = step.clone();
+        Action { at, until, text, only_if, shell: shell(number, &deed, Purpose::Bridge) }
+    };
+    let actions: Vec<Action> = (1..).zip(steps).map(action).collect();
+    let addresses: Vec<String> = host.addresses.iter().map(ToString::to_string).collect();
+    let mut out = String::new();
+    // Writing to a string cannot fail.
+    let _ = head(&mut out, scenario, host);
+    out + &definitions(host, &addresses, &actions) + "\n" + LIBRARY
+}
+
+/// Renders the functions that [`LIBRARY`] calls: how processes are found, the preconditions, the steps and their times.
+pub fn definitions(host: &RealHost, addresses: &[String], actions: &[Action]) -> String {
+    let mut out = String::new();
+    // Writing to a string cannot fail.
+    let _ = access(&mut out, host).and_then(|()| body(&mut out, addresses, actions));
+    out
+}
+
+/// A script without steps: `undo` takes back whatever earlier ones have left on the host.
+pub fn sweeper(host: &RealHost) -> String {
+    script("nothing", &HostPlan { host: host.clone(), steps: Vec::new() })
+}
+
+/// The name of a host's script.
+pub fn file_name(host: &RealHost) -> String {
+    format!("{}.sh", host.name)
+}
+
+/// Quotes a text as one shell word.
+pub fn quoted(text: &str) -> String {
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./:=,@%+".contains(c);
+    if !text.is_empty() && text.chars().all(is_plain) {
+        text.to_owned()
+    } else {
+        format!("'{}'", text.replace('\'', "'\\''"))
+    }
+}
+
+/// A text in a comment: one line, whatever is in it.
+pub fn comment(text: &str) -> String {
+    text.replace(char::is_control, " ")
+}
+
+fn head(out: &mut String, scenario: &str, host: &RealHost) -> std::fmt::Result {
+    let RealHost { name, interface, disk, .. } = host;
+    let processes: Vec<&str> = host.processes.iter().map(|(name, _)| name.as_str()).collect();
+    let processes = if processes.is_empty() { String::new() } else { format!(" ({})", processes.join(", ")) };
+    let file = file_name(host);
+    writeln!(
+        out,
+        "#!/bin/sh\n\
+         # Faultline: {} on {name}{}.\n\
+         #\n\
+         #     sh {file} check    is all there that the steps need? Changes nothing.\n\
+         #     sh {file} run      carries the steps out by the clock, and takes everything back. With a second of the epoch, as in\n\
+         #                        `run 1798029600`, it begins then: give all hosts the same one.\n\
+         #     sh {file} undo     takes everything back, at any time and any number of times.\n\
+         #\n\
+         # Run it as root{}. Everything is taken back by itself when whoever runs it has been dead for 15 s.\n",
+        comment(scenario),
+        comment(&processes),
+        if host.way.ssh.is_none() { " on the machine that has it" } else { "" },
+    )?;
+    writeln!(out, "HOST={}\nDEV={}\nDISK={}\n", quoted(name), quoted(interface), quoted(disk.as_deref().unwrap_or("")))
+}
+
+/// Writes the functions that reach the host's network and processes.
+fn access(out: &mut String, host: &RealHost) -> std::fmt::Result {
+    let (net, gone, pids) = match &host.way.inside {
+        Inside::Machine => ("\"$@\"".to_owned(), "false".to_owned(), "ls /proc | grep '^[0-9]'".to_owned()),
+        Inside::Netns(name) => {
+            let name = quoted(name);
+            let net = format!("ip netns exec {name} \"$@\"");
+            (net, format!("[ ! -e /run/netns/{name} ]"), format!("ip netns pids {name}"))
+        }
+        Inside::Container(engine, name) => {
+            let (engine, name) = (engine.command(), quoted(name));
+            let pid = format!("container {engine} {name} pid");
+            (
+                format!("nsenter --net=\"/proc/$({pid})/ns/net\" \"$@\""),
+                format!("! container {engine} {name} alive"),
+                pid,
+            )
+        }
+    };
+    writeln!(
+        out,
+        "net() {{ {net}; }}        # a command in the network of this host\n\
+         gone() {{ {gone}; }}        # whether that network has ended, and every rule in it\n\
+         pids() {{ {pids}; }}\n"
+    )?;
+    writeln!(out, "service() {{ # NAME VERB: how each process is found\n    name=$1; shift\n    case $name in")?;
+    for (name, service) in &host.processes {
+        writeln!(out, "        {}) {} \"$@\" ;;", quoted(name), found(service, &host.way.inside))?;
+    }
+    writeln!(out, "        *) fail \"nobody says how $name is found\" ;;\n    esac\n}}\n")
+}
+
+/// The command that knows a process.
+fn found(service: &Service, inside: &Inside) -> String {
+    match service {
+        Service::Systemd(unit) => {
+            let unit = if unit.contains('.') { unit.clone() } else { format!("{unit}.service") };
+            format!("unit {}", quoted(&unit))
+        }
+        Service::Container => match inside {
+            Inside::Container(engine, name) => format!("container {} {}", Engine::command(*engine), quoted(name)),
+            _ => "false".to_owned(),
+        },
+        Service::Process { find, start } => {
+            let find = match find {
+                Find::PidFile(file) => format!("by_pid_file {}", quoted(file)),
+                Find::CommandLine(text) => format!("by_command_line {}", quoted(text)),
+            };
+            format!("process \"$({find})\" {}", quoted(start.as_deref().unwrap_or("")))
+        }
+    }
+}
+
+fn body(out: &mut String, addresses: &[String], steps: &[Action]) -> std::fmt::Result {
+    writeln!(out, "needs() {{")?;
+    let mut needs = vec![format!("need_address {}", addresses.join(" "))];
+    for need in steps.iter().flat_map(|step| &step.shell.needs) {
+        if !needs.contains(need) {
+            needs.push(need.clone());
+        }
+    }
+    needs.iter().try_for_each(|need| writeln!(out, "    {need}"))?;
+    writeln!(out, "}}\n")?;
+    for (number, step) in (1..).zip(steps) {
+        write!(out, "# {} to {}: {}", show_span(step.at), show_span(step.until), comment(&step.text))?;
+        for holder in &step.only_if {
+            write!(out, "; only if {} is the {}", comment(&holder.process), comment(&holder.role))?;
+        }
+        writeln!(out, "\nbegin_{number}() {{\n{}}}\nundo_{number}() {{\n{}}}\n", step.shell.act, step.shell.undo)?;
+    }
+    writeln!(
+        out,
+        "events() {{ # hundredths of a second since the beginning, what is done, whom it needs in which role\n    cat <<'EVENTS'"
+    )?;
+    for (at, is_begin, number) in in_order(&steps.iter().map(|step| (step.at, step.until)).collect::<Vec<_>>()) {
+        let only: Vec<String> = match is_begin {
+            true => steps[number - 1].only_if.iter().map(|holder| format!(" {holder}")).collect(),
+            false => Vec::new(),
+        };
+        let verb = if is_begin { "begin" } else { "end" };
+        writeln!(out, "{} {verb} {number}{}", at.as_ms() / 10, only.concat())?;
+    }
+    writeln!(out, "EVENTS\n}}")
+}
+
+/// When which step begins or ends, in order: what ends at a moment ends before anything begins, unless it had no length.
+pub fn events(steps: &[Step]) -> Vec<(Span, bool, usize)> {
+    in_order(&steps.iter().map(|step| (step.at, step.until)).collect::<Vec<_>>())
+}
+
+fn in_order(times: &[(Span, Span)]) -> Vec<(Span, bool, usize)> {
+    let mut events = Vec::new();
+    for (number, (at, until)) in (1..).zip(times) {
+        events.push((*at, true, number));
+        events.push((*until, false, number));
+    }
+    events.sort_by_key(|(at, is_begin, number)| {
+        let has_length = times[*number - 1].0 != times[*number - 1].1;
+        (*at, *is_begin || !has_length, *number, !*is_begin)
+    });
+    events
+}

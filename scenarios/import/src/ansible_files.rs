@@ -1,0 +1,237 @@
+//! Which files Ansible reads for a deployment: inventories, and variables wherever they may stand.
+
+use std::collections::BTreeMap;
+
+use faultline_experiments::document::as_meant;
+use faultline_scenario::limits::Limits;
+use faultline_scenario::yaml::node::{self, Node, Value as Held};
+
+use super::inventory::{self, Inventory, Variables};
+use super::setup::Origin;
+use super::several::Files;
+use super::{Beside, Findings, Place, is_yaml, jinja, project, tasks};
+
+/// Most roles that are followed from those of the templates.
+const MAX_ROLES: usize = 32;
+
+/// Whether a file holds variables by where it lies: those files need no ending.
+pub(super) fn is_variables(file: &str) -> bool {
+    ["group_vars/", "host_vars/"].iter().any(|folder| file.contains(folder))
+}
+
+/// Whether a document is of Ansible: an inventory, a playbook, or variables, of which nothing tells more than that it is nothing else.
+pub(super) fn is_its(node: &Node) -> bool {
+    match &node.value {
+        Held::Map(entries) => {
+            let others = ["services", "apiVersion", "kind", "version", "scenario", "topology"];
+            inventory::is_yaml(node) || !entries.iter().any(|(key, _)| others.contains(&key.name.as_str()))
+        }
+        Held::List(items) => items.iter().all(is_play) || items.iter().any(|item| tasks::followed(item).is_some()),
+        Held::Scalar(_) => false,
+    }
+}
+
+/// Whether a text holds plays.
+pub(super) fn is_playbook(text: &str) -> bool {
+    node::documents(text).is_ok_and(|documents| documents.iter().flat_map(Node::items).any(is_play))
+}
+
+/// Whether an item of a list is a play, or names a file with more of them.
+pub(super) fn is_play(item: &Node) -> bool {
+    item.get("hosts").is_some()
+        || tasks::module(item, &["import_playbook"]).is_some()
+        || item.entries().len() == 1 && item.get("include").is_some()
+}
+
+/// Machines and variables as the files have them.
+#[derive(Default)]
+pub(super) struct Loaded {
+    pub(super) inventory: Inventory,
+    /// By the path of their file: those that lie where Ansible looks.
+    found: Vec<(String, Variables)>,
+    /// Those that were named, which go before all others.
+    named: Vec<(String, Variables)>,
+    /// Those that are no YAML, each with the line and the cause.
+    unread: BTreeMap<String, (usize, String)>,
+    /// What tasks have set, by machine. That goes before what any file says.
+    pub(super) facts: BTreeMap<String, Variables>,
+    /// The playbooks and the files of tasks that were named.
+    pub(super) playbooks: Vec<(String, Node)>,
+    /// Ansible's `playbook_dir` and `inventory_dir`.
+    pub(super) directories: Variables,
+}
+
+/// Prefix of paths on the machine that runs Ansible. It keeps them from being searched relative to a role.
+pub(super) const CONTROL_NODE: &str = "/control-node/";
+
+/// Returns the directory of a file as the value of a variable.
+pub(super) fn directory(file: &str) -> minijinja::Value {
+    format!("{CONTROL_NODE}{}", project::beside_of(file, ".")).into()
+}
+
+impl Loaded {
+    /// Reads the files that are named and those that go with them.
+    pub(super) fn read(files: &Files<'_>, beside: Beside<'_>, findings: &mut Findings) -> Self {
+        let mut loaded = Self::default();
+        let (mut inventories, mut of_plays) = (Vec::new(), Vec::new());
+        for (file, text) in files.deployments {
+            if !is_yaml(file) && !is_variables(file) || inventory::is_ini_in_disguise(text) {
+                loaded.inventory.add_ini(file, text);
+                inventories.push(*file);
+                continue;
+            }
+            match node::documents(&as_meant(text)) {
+                Ok(documents) if documents.iter().any(inventory::is_yaml) => {
+                    documents.iter().for_each(|document| loaded.inventory.add_yaml(file, document));
+                    inventories.push(*file);
+                }
+                Ok(documents) => {
+                    loaded.named.extend(documents.iter().map(|it| ((*file).to_owned(), all_variables(it))));
+                    let lists = documents.iter().flat_map(Node::items).filter_map(|play| play.get("vars_files"));
+                    of_plays.extend(lists.flat_map(Node::items).filter_map(Node::scalar).map(|name| path(file, name)));
+                    let lists = documents.into_iter().filter(|it| !it.items().is_empty());
+                    loaded.playbooks.extend(lists.map(|it| ((*file).to_owned(), it)));
+                }
+                Err((at, message)) => findings.error(Place { file, line: at.line }, message),
+            }
+        }
+        let templates = files.brokers.iter().chain(files.ensembles).filter(|(_, text)| jinja::is_template(text));
+        let templates: Vec<&str> = templates.map(|(file, _)| *file).collect();
+        let playbooks: Vec<String> = loaded.playbooks.iter().map(|(file, _)| file.clone()).collect();
+        let named =
+            [("inventory_dir", inventories.first().copied()), ("playbook_dir", playbooks.first().map(String::as_str))];
+        loaded.directories =
+            named.into_iter().filter_map(|(name, file)| Some((name.to_owned(), directory(file?)))).collect();
+        inventories.extend(playbooks.iter().map(String::as_str));
+        let mut paths = of_inventory(&loaded.inventory, &inventories);
+        paths.extend(of_roles(&templates, beside, loaded.limits()));
+        paths.into_iter().chain(of_plays).for_each(|path| loaded.look_at(&path, beside));
+        loaded
+    }
+
+    /// Returns the log of limits that this deployment has reached.
+    pub(super) fn limits(&self) -> &Limits<Origin> {
+        &self.inventory.limits
+    }
+
+    /// Whether the files tell of a deployment.
+    pub(super) fn is_deployment(&self, has_templates: bool) -> bool {
+        !self.inventory.hosts.is_empty() || has_templates && !(self.found.is_empty() && self.named.is_empty())
+    }
+
+    /// Says which files were read that nobody named, and which could not be.
+    pub(super) fn tell(&self, findings: &mut Findings) {
+        for (file, (line, why)) in &self.unread {
+            findings.assume(Place { file, line: *line }, format!("skipping the variables in this file: {why}"));
+        }
+        let mut names: Vec<&str> =
+            self.found.iter().filter(|(_, all)| !all.is_empty()).map(|(path, _)| path.as_str()).collect();
+        names.dedup();
+        if let Some(file) = names.first() {
+            let text = format!("variables of {} are included, as Ansible would", names.join(", "));
+            findings.assume(Place { file, line: 1 }, text);
+        }
+    }
+
+    /// Reads the variables of the role that a file is of; whether any are new.
+    pub(super) fn add_role(&mut self, file: &str, beside: Beside<'_>) -> bool {
+        self.add(&of_roles(&[file], beside, self.limits()), beside)
+    }
+
+    /// The same of the files that a play names.
+    pub(super) fn add_play(&mut self, file: &str, play: &Node, beside: Beside<'_>) -> bool {
+        let mut names = Vec::new();
+        play.get("vars_files").into_iter().for_each(|list| list.scalars(&mut names));
+        let names = names.into_iter().map(|name| match name.split_once("}}/") {
+            Some((variable, rest)) if variable.trim_matches(['{', ' ']) == "playbook_dir" => rest,
+            _ => name,
+        });
+        let places = names.flat_map(|name| ["", "vars/"].map(|folder| path(file, &format!("{folder}{name}"))));
+        let has_moved = self.directories.insert("playbook_dir".to_owned(), directory(file)) != Some(directory(file));
+        self.add(&places.collect::<Vec<_>>(), beside) || has_moved
+    }
+
+    fn add(&mut self, paths: &[String], beside: Beside<'_>) -> bool {
+        let before = self.found.len();
+        paths.iter().for_each(|path| self.look_at(path, beside));
+        self.found.len() > before
+    }
+
+    fn look_at(&mut self, path: &str, beside: Beside<'_>) {
+        if !self.named.iter().chain(&self.found).any(|(known, _)| known == path) {
+            match beside(path).map(|text| node::documents(&text)) {
+                Some(Ok(all)) => self.found.extend(all.iter().map(|it| (path.to_owned(), all_variables(it)))),
+                Some(Err((at, why))) => _ = self.unread.insert(path.to_owned(), (at.line, why)),
+                None => {}
+            }
+        }
+    }
+
+    /// All variables as some templates see them; later ones go before earlier ones. Two roles may use one name, and each sees its own.
+    pub(super) fn variables_for(&self, templates: &[&str]) -> Vec<(String, Variables)> {
+        let folders = |file: &&str| ["../defaults/", "../vars/"].map(|folder| path(file, folder));
+        let own: Vec<String> = templates.iter().flat_map(folders).collect();
+        let mut files = [self.found.clone(), self.named.clone()];
+        for files in &mut files {
+            files.sort_by_key(|(file, _)| own.iter().any(|folder| project::normal(file).starts_with(folder)));
+        }
+        files.concat()
+    }
+}
+
+/// The path of `name` as seen from a file.
+pub(super) fn path(of: &str, name: &str) -> String {
+    project::normal(&project::beside_of(of, name))
+}
+
+/// What a file holds; nothing if there is none, or if it is no YAML, as one that Ansible Vault has encrypted.
+fn documents(path: &str, beside: Beside<'_>) -> Vec<Node> {
+    beside(path).and_then(|text| node::documents(&text).ok()).unwrap_or_default()
+}
+
+/// Where variables of groups and machines may stand.
+fn of_inventory(inventory: &Inventory, files: &[&str]) -> Vec<String> {
+    let mut paths = Vec::new();
+    for of in files {
+        let groups = inventory.groups.iter().map(|group| ("group_vars", group.name.as_str()));
+        let hosts = inventory.hosts.iter().map(|host| ("host_vars", host.name.as_str()));
+        for (folder, name) in [("group_vars", "all")].into_iter().chain(groups).chain(hosts) {
+            for end in [".yml", ".yaml", "", "/"] {
+                paths.extend(["", "../"].map(|up| path(of, &format!("{up}{folder}/{name}{end}"))));
+            }
+        }
+    }
+    paths
+}
+
+/// Where variables of the roles of templates may stand, and of the roles that these depend on or include.
+fn of_roles(templates: &[&str], beside: Beside<'_>, limits: &Limits<Origin>) -> Vec<String> {
+    // A role is known by a file in one of its folders.
+    let mut roles: Vec<String> = templates.iter().map(|of| path(of, "../meta/main")).collect();
+    let mut paths = Vec::new();
+    for index in 0..MAX_ROLES {
+        let Some(role) = roles.get(index).cloned() else { break };
+        let main = |folder: &str| [".yml", ".yaml", "/"].map(|end| path(&role, &format!("../{folder}/main{end}")));
+        let read = |folder| main(folder).iter().flat_map(|path| documents(path, beside)).collect::<Vec<_>>();
+        let (meta, tasks) = (read("meta"), read("tasks"));
+        let needed = meta.iter().filter_map(|it| it.get("dependencies")).flat_map(Node::items);
+        let steps = tasks.iter().flat_map(Node::items).flat_map(Node::entries);
+        let included = steps.filter(|(key, _)| key.name.ends_with("include_role") || key.name.ends_with("import_role"));
+        for other in needed.chain(included.map(|(_, role)| role)) {
+            let name = other.get("role").or(other.get("name")).unwrap_or(other).scalar();
+            let other = name.map(|name| path(&role, &format!("../../{name}/meta/main")));
+            roles.extend(other.filter(|other| !roles.contains(other)));
+        }
+        paths.extend(main("defaults").into_iter().chain(main("vars")));
+    }
+    if let Some(file) = templates.first().filter(|_| roles.len() > MAX_ROLES) {
+        limits.reach(Origin::new(file, 1), format_args!("only the variables of the first {MAX_ROLES} roles are read"));
+    }
+    paths
+}
+
+/// Variables of a file, or of the plays of a playbook.
+fn all_variables(node: &Node) -> Variables {
+    let Held::List(plays) = &node.value else { return inventory::variables(node) };
+    plays.iter().filter_map(|play| play.get("vars")).flat_map(inventory::variables).collect()
+}

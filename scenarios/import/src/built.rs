@@ -1,0 +1,49 @@
+//! Images that are built of files here: what their Dockerfile says of a service.
+
+use faultline_scenario::yaml::node::Node;
+
+use super::compose::environment;
+use super::dockerfile::Dockerfile;
+use super::images::Image;
+use super::project::normal;
+use super::variables::{self, Variables, fill};
+use super::{Beside, programs};
+
+/// A Dockerfile, and the folder from which it copies.
+pub(super) struct Built {
+    folder: String,
+    pub(super) file: Dockerfile,
+}
+
+impl Built {
+    /// The one of a service. `build` says where it is; that of an image of one's own may lie beside the description.
+    pub(super) fn find(layers: &[&Node], image: &Image, variables: &Variables, beside: Beside<'_>) -> Option<Self> {
+        let build = layers.iter().find_map(|node| node.get("build"));
+        let text = |field: &str| build.and_then(|build| build.text(field)).map(|text| fill(text, variables));
+        let is_own = || image.is_own() && programs::is_broker(image.program());
+        let folder = match build {
+            Some(build) => build.scalar().map(|path| fill(path, variables)).or_else(|| text("context"))?,
+            None if is_own() => ".".to_owned(),
+            None => return None,
+        };
+        let name = text("dockerfile").unwrap_or_else(|| "Dockerfile".to_owned());
+        let arguments = build.and_then(|build| build.get("args")).map(|node| environment(node, variables));
+        let text = beside(&normal(&format!("{folder}/{name}")))?;
+        let file = Dockerfile::read(&text, &variables::of(&arguments.unwrap_or_default()));
+        // Whatever else is built there.
+        (build.is_some() || text.to_lowercase().contains("kafka")).then_some(Self { folder, file })
+    }
+
+    /// The image that it begins with, if a broker or a ZooKeeper server runs in that.
+    pub(super) fn base(&self) -> Option<Image> {
+        let base = Image::new(self.file.base.clone());
+        (base.is_kafka() || base.is_apaches() || base.is_zookeeper()).then_some(base)
+    }
+
+    /// A file that the process sees at a path: its name here, and its text.
+    pub(super) fn inside(&self, path: &str, beside: Beside<'_>) -> Option<(String, String)> {
+        let name = normal(&format!("{}/{}", self.folder, self.file.origin(path)?));
+        let text = beside(&name)?;
+        Some((name, text))
+    }
+}

@@ -1,0 +1,139 @@
+//! Client property files: `producer.properties` and `consumer.properties`, of the Java client or of librdkafka.
+
+mod consumers;
+mod file;
+mod producers;
+#[cfg(test)]
+mod tests;
+
+use faultline_scenario::scenario::Scenario;
+use faultline_types::options::OptionError;
+
+use super::{Findings, ImportError, Place};
+use file::ClientFile;
+
+/// Prefixes of properties that identify a client's file.
+const MARKS: &[&str] = &[
+    "bootstrap.servers",
+    "acks",
+    "auto.offset.reset",
+    "linger.ms",
+    "batch.size",
+    "buffer.memory",
+    "group.id",
+    "enable.idempotence",
+    "transactional.id",
+    "isolation.level",
+    "metadata.broker.list",
+    "request.required.acks",
+    "message.timeout.ms",
+];
+/// Prefixes of properties of other programs that connect to Kafka: Connect workers, ksqlDB, Schema Registry, and the
+/// Scala producer that was removed in Kafka 2.0.
+const OTHER_PROGRAMS: &[&str] = &[
+    "clusters",
+    "connector",
+    "config.storage",
+    "offset.storage",
+    "key.converter",
+    "ksql.",
+    "kafkastore.",
+    "serializer.class",
+];
+/// Prefixes of properties that an application has and the REST Proxy has not. Both may name a Schema Registry.
+const APPLICATIONS: &[&str] = &["acks", "group.id", "value.serializer", "value.deserializer", "transactional.id"];
+
+/// Whether a file configures a client. `has` reports whether a property starts with one of the given prefixes.
+pub(super) fn is_of_clients(has: impl Fn(&[&str]) -> bool) -> bool {
+    has(MARKS) && !has(OTHER_PROGRAMS) && (!has(&["schema.registry.url"]) || has(APPLICATIONS))
+}
+
+/// Applies client property files, given as path and text, to the producers and consumers of `scenario.workload`.
+/// Returns the remarks to print, one line each.
+///
+/// # Errors
+/// Every value that a client rejects. The scenario may be partly changed then.
+pub fn clients(scenario: &mut Scenario, files: &[(&str, &str)]) -> Result<Vec<String>, Vec<ImportError>> {
+    let mut findings = Findings::default();
+    let files: Vec<ClientFile<'_>> =
+        files.iter().map(|(name, text)| ClientFile::read(name, text, &mut findings)).collect();
+    let (mut producers, mut consumers) = (Settings::default(), Settings::default());
+    let mut remarks = Vec::new();
+    for file in &files {
+        let roles = match (file.is_producer, file.is_consumer) {
+            (true, true) => "Producers and consumers",
+            (true, false) => "Producers",
+            _ => "Consumers",
+        };
+        let cluster = if scenario.others.is_empty() { String::new() } else { format!(" of {}", scenario.cluster_name) };
+        remarks.push(format!("{roles}{cluster} use the settings in {}.", file.name));
+        remarks.extend(file.librdkafka_notice());
+        if file.is_producer {
+            producers.add(file, producers::reads, &mut findings);
+        }
+        if file.is_consumer {
+            consumers.add(file, consumers::reads, &mut findings);
+        }
+    }
+    producers::apply(scenario, &producers, &mut findings);
+    consumers::apply(scenario, &consumers, &mut findings);
+    if !findings.errors.is_empty() {
+        findings.errors.sort();
+        findings.errors.dedup();
+        return Err(findings.errors);
+    }
+    scenario.add_not_simulated(findings.not_simulated.iter().map(|found| found.what.clone()));
+    remarks.extend(findings.remarks());
+    Ok(remarks)
+}
+
+/// One line of a client's file, translated for the Java client.
+#[derive(Clone)]
+struct Setting<'a> {
+    place: Place<'a>,
+    /// Name as the file spells it.
+    written: String,
+    /// Name in the Java client.
+    name: String,
+    value: String,
+}
+
+impl Setting<'_> {
+    /// Sets this option on a client through `set`, and reports a value that is not valid.
+    fn apply(&self, set: impl FnMut(&str) -> Result<(), OptionError>, findings: &mut Findings) {
+        let result = super::accepted::set(self.place, (&self.name, &self.value), set, findings);
+        if let Err(OptionError::Invalid { value, expected, .. }) = result {
+            findings.invalid(self.place, &self.written, &value, &expected);
+        }
+    }
+}
+
+/// Settings of all producers or of all consumers, merged from their files.
+#[derive(Default)]
+struct Settings<'a> {
+    given: Vec<Setting<'a>>,
+    is_librdkafka: bool,
+}
+
+impl<'a> Settings<'a> {
+    /// Adds the settings of `file` that this kind of client `reads`. They replace those of earlier files.
+    fn add(&mut self, file: &ClientFile<'a>, reads: fn(&str) -> bool, findings: &mut Findings) {
+        self.is_librdkafka |= file.is_librdkafka;
+        for setting in file.settings.iter().filter(|setting| reads(&setting.name)) {
+            let differs = |old: &&Setting<'_>| old.value != setting.value && old.place.file != file.name;
+            if let Some(old) = self.get(&setting.name).filter(differs) {
+                let text = format!(
+                    "`{}={}` overrides `{}={}` in {}; import the files one at a time to simulate both",
+                    setting.written, setting.value, old.written, old.value, old.place.file
+                );
+                findings.assume(setting.place, text);
+            }
+            self.given.retain(|old| old.name != setting.name);
+            self.given.push(setting.clone());
+        }
+    }
+
+    fn get(&self, name: &str) -> Option<&Setting<'a>> {
+        self.given.iter().find(|setting| setting.name == name)
+    }
+}

@@ -1,0 +1,392 @@
+//! docker-compose files: services, and the files that they bring in.
+
+use std::collections::BTreeMap;
+
+use faultline_scenario::yaml::node::{Key, Node, Value};
+
+use super::built::Built;
+use super::command;
+use super::container::{Container, Mounted, Replicas, settle, sources};
+use super::copies::{Copier, Other};
+use super::describe::Lines;
+use super::images::Image;
+use super::project::{Part, Project};
+use super::scheduling::Constraints;
+use super::several::File;
+use super::source::Source;
+use super::variables::{self, Variables, fill};
+use super::{Beside, Findings, Kind, Place, kind_as_written};
+
+/// Whether a YAML file is a compose file.
+pub(super) fn is_compose(document: &Node) -> bool {
+    services(document).is_some() || document.get("include").is_some() && document.get("apiVersion").is_none()
+}
+
+/// The services; those of version 1 are the file itself.
+pub(super) fn services(document: &Node) -> Option<&Node> {
+    let is_service = |(_, node): &(Key, Node)| node.get("image").is_some() || node.get("build").is_some();
+    if document.get("apiVersion").is_some() {
+        return None;
+    }
+    document.get("services").or(Some(document).filter(|document| document.entries().iter().any(is_service)))
+}
+
+/// The brokers and the ZooKeeper servers among the services of a project, and who copies between clusters.
+pub(super) fn read(
+    files: &[File<'_>],
+    own: &[File<'_>],
+    beside: Beside<'_>,
+    findings: &mut Findings,
+) -> (Vec<Source>, Vec<Source>, Vec<Copier>, Lines) {
+    let project = Project::load(files, beside, findings);
+    let mut variables: Variables = [("PWD".to_owned(), ".".to_owned())].into();
+    variables.extend(beside(".env").iter().flat_map(|text| variables::read(text)));
+    let mut reader = Reader { project: &project, variables, beside, findings };
+    let mut containers: Vec<(Container, bool)> = Vec::new();
+    let mut aliases: BTreeMap<String, String> = BTreeMap::new();
+    let mut copiers = Vec::new();
+    for part in project.parts.iter().filter(|part| part.runs) {
+        for (key, node) in services(&part.node).map_or(&[][..], Node::entries) {
+            if containers.iter().any(|(container, _)| container.name == key.name) {
+                continue;
+            }
+            if let Value::Scalar(text) = &node.value {
+                let message = format!("`{}`: expected a map of settings, such as `image`, not `{text}`", key.name);
+                reader.findings.error(Place { file: project.name(), line: key.at.line }, message);
+            }
+            let layers = reader.layers(&key.name);
+            let named = ["container_name", "hostname"].into_iter().filter_map(|field| text_of(&layers, field));
+            for alias in named.chain(network_aliases(&layers)) {
+                aliases.insert(fill(alias, &reader.variables), key.name.clone());
+            }
+            let container = reader.service(&key.name, key.at.line, &layers);
+            copiers.extend(reader.copier(&layers, &container));
+            containers.push((container, layers.iter().any(|node| node.get("profiles").is_some())));
+        }
+    }
+    // Services of a profile run only where somebody asks for it.
+    if containers.iter().any(|(container, is_optional)| !is_optional && container.is_broker()) {
+        containers.retain(|(_, is_optional)| !is_optional);
+    }
+    let mut containers: Vec<Container> = containers.into_iter().map(|(container, _)| container).collect();
+    for copier in &mut copiers {
+        copier.rename(&aliases);
+    }
+    settle(&mut containers, own, findings);
+    let (brokers, servers) = sources(&containers, &aliases, findings);
+    (brokers, servers, copiers, project.lines)
+}
+
+/// What the first layer says that says anything.
+fn text_of<'a>(layers: &[&'a Node], field: &str) -> Option<&'a str> {
+    layers.iter().find_map(|node| node.text(field))
+}
+
+/// Further names of a service in its networks.
+fn network_aliases<'a>(layers: &[&'a Node]) -> Vec<&'a str> {
+    let networks = layers.iter().filter_map(|node| node.get("networks")).flat_map(Node::entries);
+    let mut all = Vec::new();
+    networks.filter_map(|(_, network)| network.get("aliases")).for_each(|aliases| aliases.scalars(&mut all));
+    all
+}
+
+/// Where the image of Kafka's own makers looks for files of the user's, whoever has built it anew.
+const APACHES_CONFIG: &str = "/mnt/shared/config";
+/// Names of files that configure a broker or a ZooKeeper server wherever they lie.
+const CONFIGURATIONS: &[&str] = &["/server.properties", "/zoo.cfg", "/zookeeper.properties"];
+
+/// Reads services, with the files that they name.
+struct Reader<'a, 'f> {
+    project: &'a Project,
+    variables: Variables,
+    beside: Beside<'a>,
+    findings: &'f mut Findings,
+}
+
+impl<'a> Reader<'a, '_> {
+    fn service(&mut self, name: &str, line: usize, layers: &[&'a Node]) -> Container {
+        let text = |field: &str| text_of(layers, field).map(|text| fill(text, &self.variables));
+        let image = Image::new(text("image").unwrap_or_default());
+        let builders: Vec<&Node> = layers.iter().copied().chain(self.builder(layers)).collect();
+        let built = Built::find(&builders, &image, &self.variables, self.beside);
+        let image = built.as_ref().and_then(Built::base).unwrap_or(image);
+        let deployed = layers.iter().find_map(|node| node.get("deploy")?.text("replicas"));
+        let replicas = deployed.map(|count| fill(count, &self.variables)).or_else(|| text("scale"));
+        let mut environment: Vec<(String, String, usize)> = Vec::new();
+        for node in layers.iter().rev() {
+            let own = self.environment(node);
+            environment.retain(|(name, ..)| !own.iter().any(|(other, ..)| other == name));
+            environment.extend(own);
+        }
+        if let Some(built) = &built {
+            let own = built.file.variables.iter().rev().map(|(name, value)| (name.clone(), value.clone(), line));
+            let own = own.filter(|(name, ..)| !environment.iter().any(|(other, ..)| other == name));
+            let own: Vec<_> = own.collect();
+            environment.splice(0..0, own);
+        }
+        let started = |field: &str| layers.iter().map(|node| words(node, field)).find(|words| !words.is_empty());
+        let entry = started("entrypoint");
+        let of_image = |part: fn(&Built) -> &String| built.as_ref().map(part).filter(|_| entry.is_none()).cloned();
+        let parts = [
+            entry.clone().or_else(|| of_image(|built| &built.file.entry)),
+            started("command").or_else(|| of_image(|built| &built.file.command)),
+        ];
+        let command = parts.map(Option::unwrap_or_default).join(" ");
+        let mut command = fill(&command, &self.variables);
+        // A script of the user's may start the server.
+        let called = command.split([' ', '\n', '"', '\'']).filter(|word| word.ends_with(".sh"));
+        let of_built = |path: &str| built.as_ref()?.inside(path, self.beside);
+        let scripts = called.filter_map(|path| self.inside(layers, path).or_else(|| of_built(path)));
+        let does = |text: &String| command::starts_server(text) || command::runs_tool(text);
+        let scripts: Vec<String> = scripts.map(|(_, text)| text).filter(does).collect();
+        scripts.iter().for_each(|script| command.extend(["\n", script]));
+        command::assign(&mut environment, &command, line);
+        let replicas = replicas.and_then(|count| count.parse().ok()).unwrap_or(1);
+        // There can be no second one with the same id.
+        let is_id = |name: &str| name.ends_with("BROKER_ID") || name.ends_with("NODE_ID");
+        let has_id = environment.iter().any(|(name, value, _)| is_id(name) && value.trim().parse::<u16>().is_ok());
+        let mut container = Container {
+            file: self.project.name().to_owned(),
+            line,
+            name: name.to_owned(),
+            image,
+            environment,
+            replaces_entry: entry.is_some(),
+            command,
+            prepared: String::new(),
+            mounted: None,
+            missing: None,
+            replicas: Replicas::FromOne(replicas),
+            is_counted: has_id,
+            on_host: layers.iter().any(|node| node.text("network_mode") == Some("host")),
+            constraints: self.constraints(layers),
+            region: None,
+        };
+        // Confluent's images write the file anew, unless the command starts the server without their script.
+        let is_started_by_hand =
+            container.command.contains("server-start") && container.command.contains(".properties");
+        if (!container.image.is_confluent() || is_started_by_hand && !container.is_broker()) && !container.is_tool() {
+            container.mounted = self.mounted(layers, &container).or_else(|| self.copied(built.as_ref()?, &container));
+            container.read_variables(self.findings);
+        }
+        container
+    }
+
+    /// Reads Swarm's `deploy.placement`: constraints such as `node.labels.zone == a`, and `spread` preferences.
+    fn constraints(&self, layers: &[&Node]) -> Constraints {
+        let mut constraints = Constraints::default();
+        let placement = layers.iter().find_map(|node| node.get("deploy")?.get("placement"));
+        let list = |key| placement.and_then(|it| it.get(key)).map_or(&[][..], Node::items);
+        let place = |item: &Node| Place { file: self.project.name(), line: item.at.line };
+        for item in list("constraints") {
+            if let Some((label, site)) = fill(item.scalar().unwrap_or_default(), &self.variables).split_once("==") {
+                constraints.confine(place(item), label.trim(), &[site.trim()]);
+            }
+        }
+        for (item, label) in list("preferences").iter().filter_map(|item| Some((item, item.text("spread")?))) {
+            constraints.spread_over(place(item), label, None);
+        }
+        constraints
+    }
+
+    /// The service that builds the image of this one.
+    fn builder(&self, layers: &[&Node]) -> Option<&'a Node> {
+        let image = text_of(layers, "image")?;
+        let all = self.project.parts.iter().filter_map(|part| services(&part.node)).flat_map(Node::entries);
+        all.map(|(_, node)| node).find(|node| node.get("build").is_some() && node.text("image") == Some(image))
+    }
+
+    /// What is said of a service, by the last file first, and of those that it extends.
+    fn layers(&self, name: &str) -> Vec<&'a Node> {
+        let mut layers: Vec<&'a Node> = Vec::new();
+        for part in self.project.parts.iter().rev().filter(|part| part.runs) {
+            let mut next: Option<(&'a Part, &'a Node)> =
+                services(&part.node).and_then(|all| Some((part, all.get(name)?)));
+            while let Some((part, node)) = next.take() {
+                if layers.iter().any(|layer| std::ptr::eq(*layer, node)) {
+                    break;
+                }
+                layers.push(node);
+                let Some(extends) = node.get("extends") else { break };
+                let base = extends.scalar().or(extends.text("service"));
+                let home = self.project.home(part, extends);
+                next = home.zip(base).and_then(|(home, base)| Some((home, services(&home.node)?.get(base)?)));
+            }
+        }
+        layers
+    }
+
+    /// The variables of `environment`, and before them those of the files that `env_file` names.
+    fn environment(&mut self, node: &Node) -> Vec<(String, String, usize)> {
+        let own = node.get("environment").map(|node| environment(node, &self.variables)).unwrap_or_default();
+        let named = node.get("env_file").map_or(&[][..], |node| match &node.value {
+            Value::List(files) => files,
+            _ => std::slice::from_ref(node),
+        });
+        let mut variables: Vec<(String, String, usize)> = Vec::new();
+        for named in named {
+            let Some(path) = named.scalar().or(named.text("path")).map(|path| fill(path, &self.variables)) else {
+                continue;
+            };
+            match (self.beside)(&path) {
+                // A finding about a variable names the line that brings the file in.
+                Some(text) => variables::read(&text).for_each(|(name, value)| {
+                    variables.retain(|(other, ..)| *other != name);
+                    variables.push((name, fill(&value, &self.variables), named.at.line));
+                }),
+                None => {
+                    let text = format!("`{path}` cannot be read; skipping its variables");
+                    self.findings.assume(Place { file: self.project.name(), line: named.at.line }, text);
+                }
+            }
+        }
+        variables.retain(|(name, ..)| !own.iter().any(|(other, ..)| other == name));
+        variables.extend(own);
+        variables
+    }
+
+    /// Volumes that are files or folders of the user's: where they lie, where the container sees them, and the line.
+    fn volumes(&self, layers: &[&Node]) -> Vec<(String, String, usize)> {
+        let lists = layers.iter().filter_map(|node| node.get("volumes")).map(|node| &node.value);
+        let volumes = lists.flat_map(|list| if let Value::List(volumes) = list { &volumes[..] } else { &[] });
+        let read = |volume: &Node| {
+            let (from, to) = match volume.scalar() {
+                Some(text) => {
+                    let text = fill(text, &self.variables);
+                    let mut parts = text.split(':').map(str::to_owned);
+                    (parts.next(), parts.next())
+                }
+                None => (volume.text("source").map(str::to_owned), volume.text("target").map(str::to_owned)),
+            };
+            Some((from?, to?.trim_end_matches('/').to_owned(), volume.at.line))
+        };
+        volumes.filter_map(read).collect()
+    }
+
+    /// The file of the user's that stands where the process has its configuration: by the image's custom, or as its command says.
+    fn mounted(&mut self, layers: &[&Node], container: &Container) -> Option<Mounted> {
+        // The file that its command names, of all in a folder.
+        let words = container.command.split([' ', '\n', '"', '\'']);
+        for path in words.filter(|word| word.ends_with(".properties")) {
+            let Some((name, text)) = self.inside(layers, path) else { continue };
+            if !matches!(kind_as_written(&name, &text), Some(Kind::Broker | Kind::Ensemble)) {
+                continue;
+            }
+            if let Some(mounted) = Mounted::read(container.line, &name, &text, self.findings) {
+                return Some(mounted);
+            }
+        }
+        for (from, to, line) in self.volumes(layers) {
+            let is_file = to.ends_with(".properties") || to.ends_with(".cfg");
+            let names = if ["/conf", "/config"].iter().any(|folder| to.ends_with(folder)) {
+                [format!("{from}/zoo.cfg"), format!("{from}/server.properties")]
+            } else if CONFIGURATIONS.iter().any(|name| to.ends_with(name))
+                || is_file && (container.command.contains(&to) || container.image.is_own())
+            {
+                [from, String::new()]
+            } else {
+                continue;
+            };
+            for name in names.iter().filter(|name| !name.is_empty()) {
+                let Some((name, text)) = self.on_host(name, line) else { continue };
+                if let Some(mounted) = Mounted::read(line, name, &text, self.findings) {
+                    return Some(Mounted { merges: to == APACHES_CONFIG, ..mounted });
+                }
+            }
+        }
+        None
+    }
+
+    /// A file by its path on the machine that runs the containers. A whole path may lead into the project as it lies there.
+    fn on_host<'p>(&mut self, path: &'p str, line: usize) -> Option<(&'p str, String)> {
+        if let Some(text) = (self.beside)(path) {
+            return Some((path, text));
+        }
+        let ends = path.match_indices('/').map(|(at, _)| &path[at + 1..]);
+        let mut ends = ends.filter(|end| path.starts_with(['/', '~', '$']) && end.contains('/'));
+        let (end, text) = ends.find_map(|end| Some((end, (self.beside)(end)?)))?;
+        self.findings
+            .assume(Place { file: self.project.name(), line }, format!("`{path}` is `{end}` beside this file"));
+        Some((end, text))
+    }
+
+    /// The configuration that is copied into a service's image. Variables change it, where there are any.
+    fn copied(&mut self, built: &Built, container: &Container) -> Option<Mounted> {
+        let named = container.command.split([' ', '\n', '"', '\'']).filter(|word| word.ends_with(".properties"));
+        let paths = named.chain(CONFIGURATIONS.iter().copied());
+        let found = paths.filter_map(|path| built.inside(path, self.beside));
+        let (name, text) = found
+            .into_iter()
+            .find(|(name, text)| matches!(kind_as_written(name, text), Some(Kind::Broker | Kind::Ensemble)))?;
+        let mounted = Mounted::read(container.line, &name, &text, self.findings)?;
+        Some(Mounted { merges: container.image.is_own(), ..mounted })
+    }
+
+    /// A file that a service sees at a path: its name here, and its text.
+    fn inside(&self, layers: &[&Node], path: &str) -> Option<(String, String)> {
+        self.volumes(layers).into_iter().find_map(|(from, to, _)| {
+            let name = format!("{from}{}", path.strip_prefix(&to)?);
+            let text = (self.beside)(&name)?;
+            Some((name, text))
+        })
+    }
+
+    /// What a service copies from one cluster into another, if that is its work.
+    fn copier(&self, layers: &[&Node], container: &Container) -> Option<Copier> {
+        let words: Vec<&str> =
+            container.command.split([' ', '\n', '"', '\'']).filter(|word| !word.is_empty()).collect();
+        let servers = |text: &str| -> Vec<String> { text.split(',').map(|server| server.trim().to_owned()).collect() };
+        let behind = |name: &str| words.iter().position(|word| word.contains(name)).and_then(|at| words.get(at + 1));
+        if let Some(path) = behind("connect-mirror-maker") {
+            let (name, text) = self.inside(layers, path)?;
+            let source = Source::read(&name, &text, &mut Findings::default());
+            return (kind_as_written(&name, &text) == Some(Kind::MirrorMaker)).then_some(Copier::Found(source));
+        }
+        let of_file = |option: &str| {
+            let (name, text) = self.inside(layers, behind(option)?)?;
+            let source = Source::read(&name, &text, &mut Findings::default());
+            source.value("bootstrap.servers").map(servers)
+        };
+        let variable =
+            |name: &str| container.environment.iter().find(|(other, ..)| other == name).map(|(_, value, _)| value);
+        let is_called = |word: &str| container.name.contains(word) || container.image.program().contains(word);
+        let is_copier = ["replicator", "mirror"].into_iter().any(is_called)
+            || words.iter().any(|word| word.ends_with("mirror-maker"));
+        let other = || Other {
+            name: container.name.clone(),
+            file: container.file.clone(),
+            line: container.line,
+            from: of_file("--consumer.config").unwrap_or_default(),
+            to: of_file("--producer.config")
+                .or_else(|| variable("CONNECT_BOOTSTRAP_SERVERS").map(|text| servers(text)))
+                .unwrap_or_default(),
+        };
+        is_copier.then(|| Copier::Other(other()))
+    }
+}
+
+/// The text of a field that is a line or a list of words.
+pub(super) fn words(service: &Node, field: &str) -> String {
+    let items = service.get(field).map_or_else(Vec::new, |node| match &node.value {
+        Value::List(items) => items.iter().filter_map(Node::scalar).collect(),
+        _ => node.scalar().into_iter().collect(),
+    });
+    items.join(" ")
+}
+
+/// A map, or a list of `NAME=value`.
+pub(super) fn environment(node: &Node, variables: &Variables) -> Vec<(String, String, usize)> {
+    let text = |node: &Node| node.scalar().map_or_else(String::new, |text| fill(text, variables));
+    match &node.value {
+        Value::Map(entries) => entries.iter().map(|(key, node)| (key.name.clone(), text(node), key.at.line)).collect(),
+        Value::List(items) => {
+            let split = |item: &Node| {
+                let text = text(item);
+                let (name, value) = text.split_once('=')?;
+                Some((name.trim().to_owned(), value.to_owned(), item.at.line))
+            };
+            items.iter().filter_map(split).collect()
+        }
+        Value::Scalar(_) => Vec::new(),
+    }
+}

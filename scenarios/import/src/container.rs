@@ -1,0 +1,763 @@
+//! Containers that run Kafka and ZooKeeper: what image, variables, command and mounted files make of a process's options.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use faultline_scenario::NotSimulated;
+
+use super::brokers::is_modelled;
+use super::command;
+use super::images::Image;
+use super::listeners::Known;
+use super::properties::Property;
+use super::release::Named;
+use super::scheduling::{self, Constraints, Set, Site};
+use super::several::File;
+use super::source::{Source, is_open, with_variables};
+use super::{Findings, Kind, MAX_REPLICAS, Place, kind, kind_as_written, kraft, programs, project, variables, written};
+
+/// A container, or several that are alike.
+#[derive(Default)]
+pub(super) struct Container {
+    /// The file that describes it.
+    pub(super) file: String,
+    pub(super) line: usize,
+    pub(super) name: String,
+    pub(super) image: Image,
+    /// Name, value and line of each variable.
+    pub(super) environment: Vec<(String, String, usize)>,
+    /// What is started in place of, or within, the image's own program; empty for that itself.
+    pub(super) command: String,
+    /// What runs before that, and may write configuration as well.
+    pub(super) prepared: String,
+    /// Whether `command` replaces the image's entry point.
+    pub(super) replaces_entry: bool,
+    /// The process's own configuration, where a file of the user's is mounted as it.
+    pub(super) mounted: Option<Mounted>,
+    /// What is mounted too, and is in none of the files.
+    pub(super) missing: Option<String>,
+    pub(super) replicas: Replicas,
+    /// Whether there are no others, whatever they ask for: `replicas` of Kubernetes.
+    pub(super) is_counted: bool,
+    /// Whether it has the network of the machine that it runs on: no name of its own, and ports like any other process there.
+    pub(super) on_host: bool,
+    /// Scheduling constraints of the container.
+    pub(super) constraints: Constraints,
+    /// Its namespace, if the brokers span several.
+    pub(super) region: Option<String>,
+}
+
+/// How many containers are alike, and what their names end in.
+#[derive(Clone, Copy)]
+pub(super) enum Replicas {
+    /// From `-1` on; a single one has no number.
+    FromOne(usize),
+    /// From `-0` on, which may be the broker's id too.
+    Ordinals(usize),
+}
+
+impl Default for Replicas {
+    fn default() -> Self {
+        Self::FromOne(1)
+    }
+}
+
+impl Replicas {
+    fn names(self, name: &str) -> Vec<String> {
+        match self {
+            Self::FromOne(1) => vec![name.to_owned()],
+            Self::FromOne(count) => (1..=count.min(MAX_REPLICAS)).map(|number| format!("{name}-{number}")).collect(),
+            Self::Ordinals(count) => (0..count.min(MAX_REPLICAS)).map(|number| format!("{name}-{number}")).collect(),
+        }
+    }
+}
+
+/// A file that a container sees as its configuration.
+pub(super) struct Mounted {
+    /// Where it is mounted.
+    pub(super) line: usize,
+    pub(super) kind: Kind,
+    pub(super) source: Source,
+    /// Whether variables count besides it, and go before it.
+    pub(super) merges: bool,
+}
+
+impl Mounted {
+    /// The file, if it configures a broker or a ZooKeeper server.
+    pub(super) fn read(line: usize, name: &str, text: &str, findings: &mut Findings) -> Option<Self> {
+        let kind = kind_as_written(name, text).filter(|kind| *kind != Kind::Description)?;
+        Some(Self { line, kind, source: Source::read(name, text, findings), merges: false })
+    }
+
+    /// The same of a text that stands in the file `file`, and begins on the line `begin`.
+    pub(super) fn read_within(
+        file: &str,
+        begin: usize,
+        name: &str,
+        text: &str,
+        findings: &mut Findings,
+    ) -> Option<Self> {
+        let mut mounted = Self::read(begin, name, text, findings)?;
+        file.clone_into(&mut mounted.source.file);
+        mounted.source.end += begin - 1;
+        mounted.source.properties.iter_mut().for_each(|property| property.line += begin - 1);
+        Some(mounted)
+    }
+}
+
+/// The first release that is made for clusters without ZooKeeper.
+const FIRST_WITHOUT_ZOOKEEPER: &str = "3.3.0";
+
+/// What follows `KAFKA_` in variables that are no options: they configure the JVM, or the image itself.
+const NO_OPTIONS: &[&str] = &[
+    "HEAP_OPTS",
+    "OPTS",
+    "JMX_",
+    "JVM_",
+    "GC_",
+    "LOG4J_",
+    "TOOLS_LOG4J_",
+    "CREATE_TOPICS",
+    "HOME",
+    "VERSION",
+    "ENABLE_KRAFT",
+    "METRIC_REPORTERS",
+    "CONFLUENT_",
+    "DEBUG",
+    "CLIENT_",
+    "INTER_BROKER_USER",
+    "INTER_BROKER_PASSWORD",
+    "CERTIFICATE_",
+    "TLS_",
+    "KRAFT_",
+    "EXTRA_",
+    "MOUNTED_",
+    "VOLUME_",
+    "BASE_DIR",
+    "DATA_DIR",
+];
+/// The same of variables that begin with `ZOOKEEPER_`, `ZOO_` or `ZK_`.
+const NO_SERVER_OPTIONS: &[&str] = &[
+    "SERVER_ID",
+    "MY_ID",
+    "SERVERS",
+    "ENABLE_AUTH",
+    "HEAP_",
+    "LOG4J_",
+    "OPTS",
+    "TLS_",
+    "STANDALONE_ENABLED",
+    "4LW_",
+    "CFG_EXTRA",
+    "LISTEN_",
+    "PORT_NUMBER",
+    "PORT",
+    "USER",
+    "GROUP",
+    "ENABLE_PROMETHEUS",
+    "LOG_LEVEL",
+    "REPLICAS",
+    "ELECTION_PORT",
+    "SERVER_PORT",
+    "PURGE_",
+    "SNAP_",
+];
+
+/// What is said of a property file that configures none of the containers.
+pub(super) const IN_VAIN: &str =
+    "the brokers and ZooKeeper servers have their settings in the other files; name no property file beside those";
+
+/// Gives property files to the containers that have their settings in their image, or in a config map that is in none of the files.
+pub(super) fn settle(containers: &mut [Container], files: &[File<'_>], findings: &mut Findings) {
+    for of in [Kind::Broker, Kind::Ensemble] {
+        let is_mounted = |name: &str| {
+            let mut mounted = containers.iter().filter_map(|container| container.mounted.as_ref());
+            mounted.any(|mounted| Path::new(name).ends_with(project::normal(&mounted.source.file)))
+        };
+        let is_left = |(name, text): &&File<'_>| kind(name, text) == Some(of) && !is_mounted(name);
+        let files: Vec<&File<'_>> = files.iter().filter(is_left).collect();
+        // Where all have settings, a file is what the variables of an image of one's own change.
+        let merges = of == Kind::Broker && !containers.iter().any(|container| container.is_open(of));
+        let takes =
+            |it: &Container| it.is_open(of) || merges && it.is_broker() && it.image.is_own() && it.mounted.is_none();
+        let mut open: Vec<&mut Container> = containers.iter_mut().filter(|container| takes(container)).collect();
+        if let (Some((file, _)), true) = (files.first(), open.is_empty()) {
+            findings.error(Place { file, line: 1 }, IN_VAIN);
+        }
+        // A script that is named beside a file changes it before the server starts.
+        let has_file = files.iter().any(|(_, text)| !written::is_script(text));
+        let (scripts, files): (Vec<&File<'_>>, Vec<_>) =
+            files.into_iter().partition(|(_, text)| has_file && written::is_script(text));
+        // One file is that of all, and the last one that of the rest.
+        let files = files.iter().chain(std::iter::repeat_n(files.last(), open.len()).flatten());
+        for (container, (name, text)) in open.iter_mut().zip(files) {
+            container.mounted = Mounted::read(container.line, name, text, findings).map(|it| Mounted { merges, ..it });
+            container.prepared.extend(scripts.iter().flat_map(|(_, script)| ["\n", script]));
+        }
+    }
+}
+
+/// The brokers and the ZooKeeper servers among containers. `aliases` are names under which they reach each other, besides their own.
+pub(super) fn sources(
+    containers: &[Container],
+    aliases: &BTreeMap<String, String>,
+    findings: &mut Findings,
+) -> (Vec<Source>, Vec<Source>) {
+    let (mut brokers, mut servers) = (Vec::new(), Vec::new());
+    for (container, sites) in containers.iter().zip(sites(containers, aliases, findings)) {
+        // In Kubernetes a short name resolves within the pod's own namespace.
+        let local = containers.iter().filter(|other| other.region.is_some() && other.region == container.region);
+        let names = local.flat_map(|other| other.replicas.names(&other.name).into_iter().chain([other.name.clone()]));
+        let aliases = &names.map(|name| (name.clone(), container.qualified(&name))).chain(aliases.clone()).collect();
+        if container.is_broker() || container.is_zookeeper() {
+            container.report_limits(findings);
+        }
+        if container.is_broker() {
+            let source = Source { is_counted: container.is_counted, ..container.broker(aliases) };
+            for (ordinal, name) in container.machines().into_iter().enumerate() {
+                let (machine, site) = (Some(name).filter(|_| !container.on_host), sites[ordinal].clone());
+                let mut source = Source { machine, site, ..source.clone() };
+                // A script can only read the rack from the node on which the pod runs.
+                if source.option("broker.rack").is_some_and(|rack| is_open(&rack.value)) {
+                    source.set_rack_to_site();
+                }
+                if matches!(container.replicas, Replicas::Ordinals(_)) {
+                    // An image may have a word of its own for the pod's number.
+                    let is_word = |value: &str| !value.contains(|c: char| c.is_ascii_digit());
+                    // Or it replaces the id in the one file that all of its pods have.
+                    let is_replaced = matches!(container.replicas, Replicas::Ordinals(2..))
+                        && container.image.is_own()
+                        && container.mounted.is_some();
+                    let is_id = |p: &&mut Property| {
+                        matches!(p.key.as_str(), "broker.id" | "node.id")
+                            && (is_replaced || is_open(&p.value) || is_word(&p.value))
+                    };
+                    let ids = source.properties.iter_mut().filter(is_id);
+                    let added = |value: &str| match is_open(value) {
+                        true => command::added(value),
+                        false => command::added_by(&format!("{}\n{}", container.prepared, container.command)),
+                    };
+                    ids.for_each(|id| id.value = (ordinal + added(&id.value)).to_string());
+                }
+                brokers.push(source);
+            }
+        } else if container.is_zookeeper() {
+            let machine = Some(container.qualified(&container.name)).filter(|_| !container.on_host);
+            let server_sites =
+                container.machines().into_iter().zip(sites).filter_map(|(name, site)| Some((name, site?)));
+            servers.push(Source { machine, server_sites: server_sites.collect(), ..container.server(aliases) });
+        }
+    }
+    list_ensemble(containers, &mut servers, findings);
+    if let [server] = &containers.iter().filter(|c| !c.is_broker() && c.is_zookeeper()).collect::<Vec<_>>()[..]
+        && server.replicas.names(&server.name).len() == 1
+    {
+        // Whatever the deployment fills in, it is the only one.
+        let connects = brokers.iter_mut().flat_map(|broker| &mut broker.properties);
+        let open = connects.filter(|property| property.key == "zookeeper.connect" && is_open(&property.value));
+        open.for_each(|property| property.value.clone_from(&server.name));
+    }
+    if brokers.is_empty() {
+        brokers = unsettled(containers, findings);
+    }
+    if brokers.is_empty() {
+        let is_open = |container: &&Container| container.is_called(&["kafka", "broker"]) && !container.is_tool();
+        if let Some(container) = containers.iter().find(is_open) {
+            let name = &container.name;
+            let message = match &container.missing {
+                Some(map) => format!(
+                    "`{name}` has its settings in the config map `{map}`, which is in none of the files: name its file too, or the \
+                     server.properties that it is made of"
+                ),
+                None => {
+                    format!("`{name}` has its settings in its image: name the server.properties that lies there too")
+                }
+            };
+            findings.error(Place { file: &container.file, line: container.line }, message);
+            return (brokers, servers);
+        }
+        let names: Vec<&str> = containers.iter().map(|container| container.name.as_str()).collect();
+        let message = format!(
+            "no service is a broker: none has `KAFKA_PROCESS_ROLES` or `KAFKA_ZOOKEEPER_CONNECT`; there are {}",
+            names.join(", ")
+        );
+        findings.error(Place { file: containers.first().map_or("", |first| &first.file), line: 1 }, message);
+    }
+    (brokers, servers)
+}
+
+/// Returns the site of each replica of the containers that are brokers, controllers or ZooKeeper servers.
+fn sites(
+    containers: &[Container],
+    aliases: &BTreeMap<String, String>,
+    findings: &mut Findings,
+) -> Vec<Vec<Option<Site>>> {
+    let sets = containers.iter().map(|container| {
+        let (is_broker, is_voter) = match container.is_broker().then(|| container.broker(aliases)) {
+            Some(source) if kraft::is_kraft(&source) => kraft::roles(&source),
+            Some(_) => (true, false),
+            None => (false, container.is_zookeeper()),
+        };
+        Set {
+            name: &container.name,
+            place: Place { file: &container.file, line: container.line },
+            pods: if container.is_broker() || is_voter { container.machines().len() } else { 0 },
+            is_broker,
+            is_voter,
+            constraints: container.constraints.clone(),
+            region: container.region.as_deref(),
+        }
+    });
+    scheduling::assign(&sets.collect::<Vec<_>>(), findings)
+}
+
+/// Brokers whose images hold all of their settings, where nobody else is a broker.
+fn unsettled(containers: &[Container], findings: &mut Findings) -> Vec<Source> {
+    let zookeeper: Vec<&str> = containers
+        .iter()
+        .filter(|container| container.is_zookeeper())
+        .map(|container| container.name.as_str())
+        .collect();
+    let is_open =
+        |container: &&Container| container.image.is_kafka() && !container.is_tool() && !container.is_zookeeper();
+    let is_alone = |container: &&Container| {
+        let is_broker =
+            container.image.is_whole() || container.is_called(&["kafka", "broker"]) || container.is_named_broker();
+        is_broker && container.missing.is_none() && !container.is_tool()
+    };
+    if let ([container], true) = (&containers.iter().filter(is_alone).collect::<Vec<_>>()[..], zookeeper.is_empty()) {
+        return container.alone(findings);
+    }
+    let mut brokers = Vec::new();
+    for container in containers.iter().filter(is_open).filter(|_| !zookeeper.is_empty()) {
+        let text =
+            "a broker's settings are inside its image; using the defaults and all ZooKeeper servers in this file";
+        findings.assume(Place { file: &container.file, line: container.line }, text);
+        let mut source = container.broker(&BTreeMap::new());
+        let connect = zookeeper.join(",");
+        source.properties.push(Property { line: container.line, key: "zookeeper.connect".to_owned(), value: connect });
+        let machines = container.replicas.names(&container.name).into_iter();
+        brokers.extend(machines.map(|name| Source { machine: Some(name), ..source.clone() }));
+    }
+    brokers
+}
+
+/// Containers that are alike form an ensemble; so do those whose images are built here, with all their settings in them.
+fn list_ensemble(containers: &[Container], servers: &mut [Source], findings: &mut Findings) {
+    let is_listed = servers.iter().flat_map(|source| &source.properties).any(|p| p.key.starts_with("server."));
+    let ([source, ..], false) = (servers, is_listed) else { return };
+    let ensemble = containers.iter().filter(|container| !container.is_broker() && container.is_zookeeper());
+    let (mut listed, mut built) = (Vec::new(), None);
+    for container in ensemble {
+        let names = container.machines();
+        if container.is_built_zookeeper() {
+            built = built.or(Some(container).filter(|container| container.mounted.is_none()));
+        } else if names.len() == 1 {
+            continue;
+        }
+        listed.extend(names.into_iter().map(|name| (format!("{name}:2888:3888"), container.line)));
+    }
+    if let Some(first) = built {
+        let text = "ZooKeeper's settings are inside a custom image; using those of zoo_sample.cfg";
+        findings.assume(Place { file: &first.file, line: first.line }, text);
+    }
+    if listed.len() > 1 {
+        source.properties.extend((1..).zip(&listed).map(|(id, (text, line))| server_line(id, text, *line)));
+    }
+}
+
+impl Container {
+    /// Returns the machine of each replica.
+    fn machines(&self) -> Vec<String> {
+        self.replicas.names(&self.name).iter().map(|name| self.qualified(name)).collect()
+    }
+
+    /// Appends the region, since pods of different namespaces may have the same name.
+    fn qualified(&self, name: &str) -> String {
+        self.region.as_ref().map_or_else(|| name.to_owned(), |region| format!("{name}.{region}"))
+    }
+
+    /// The only broker, of which nothing is known but that it runs.
+    fn alone(&self, findings: &mut Findings) -> Vec<Source> {
+        let mut source = self.broker(&BTreeMap::new());
+        let release = source.release.as_ref().and_then(|named| named.release.with_zookeeper());
+        let is_old = release.is_some_and(|release| !release.has(FIRST_WITHOUT_ZOOKEEPER));
+        let is_told = |(name, ..): &(String, String, usize)| name.contains("ZOOKEEPER_");
+        let with = if self.image.has_zookeeper() || is_old || self.environment.iter().any(is_told) {
+            let connect = format!("{}:2181", self.name);
+            source.properties.push(Property { line: self.line, key: "zookeeper.connect".to_owned(), value: connect });
+            "with a ZooKeeper server beside it"
+        } else {
+            self.complete(&mut source.properties);
+            "in KRaft mode"
+        };
+        let text = format!(
+            "no file here has the settings of `{}`: it is a broker by itself, {with}, as Kafka ships it; name its server.properties if not",
+            self.name
+        );
+        findings.assume(Place { file: &self.file, line: self.line }, text);
+        let machines = self.replicas.names(&self.name).into_iter().take(1);
+        machines.map(|name| Source { machine: Some(name), is_counted: true, ..source.clone() }).collect()
+    }
+
+    /// Whether its name and that of its image, which is of somebody's own making, say that it is a broker.
+    fn is_named_broker(&self) -> bool {
+        self.image.is_own() && programs::is_broker(self.image.program()) && !programs::is_around_kafka(&self.name)
+    }
+
+    /// Images of one's own may take a whole `server.properties` as the value of a variable.
+    pub(super) fn read_variables(&mut self, findings: &mut Findings) {
+        let is_file = |text: &str| text.lines().any(|line| line.trim_start().starts_with("zookeeper.connect="));
+        let variable = self.environment.iter().find(|(_, text, _)| self.mounted.is_none() && is_file(text));
+        if let Some((name, text, line)) = variable {
+            // The text begins on the line after its key.
+            self.mounted = Mounted::read_within(&self.file, line + 1, name, text, findings);
+        }
+    }
+
+    /// Whether it would be of that kind if it had settings.
+    pub(super) fn is_open(&self, of: Kind) -> bool {
+        match of {
+            Kind::Broker => self.is_called(&["kafka", "broker"]) && !self.is_broker() && !self.is_tool(),
+            _ => self.is_zookeeper() && self.mounted.is_none(),
+        }
+    }
+
+    /// Confluent's images write the process's file anew out of variables: one that is mounted counts if a command names it.
+    pub(super) fn forget_what_is_written_anew(&mut self) {
+        let is_started_by_hand = self.command.contains("server-start");
+        if self.image.is_confluent() && !is_started_by_hand && (self.connects() || self.is_kraft()) {
+            (self.mounted, self.missing) = (None, None);
+        }
+    }
+
+    fn has(&self, names: &[&str]) -> bool {
+        self.environment.iter().any(|(name, ..)| names.contains(&name.as_str()))
+    }
+
+    /// An image's own program is the broker. Who replaces it without a way to reach the result uses the image for its tools.
+    pub(super) fn is_tool(&self) -> bool {
+        let listens = |(name, value, _): &(String, String, usize)| {
+            // The images refuse to start without, and take any word.
+            let is_address = value.contains("://") || is_open(value);
+            name.contains("LISTENERS") && is_address || name.contains("ADVERTISED_HOST")
+        };
+        let is_tool = command::runs_tool(&self.command) || command::is_shell(&self.command) || self.replaces_entry;
+        is_tool && !command::starts_server(&self.command) && !self.environment.iter().any(listens)
+    }
+
+    fn report_limits(&self, findings: &mut Findings) {
+        let place = Place { file: &self.file, line: self.line };
+        let (Replicas::FromOne(count) | Replicas::Ordinals(count)) = self.replicas;
+        findings.replicas(place, count);
+        if [&self.prepared, &self.command].iter().any(|script| script.matches('=').count() > written::MOST) {
+            findings.limit(place, format_args!("only the first {} assignments of a command are read", written::MOST));
+        }
+    }
+
+    /// What scripts write into the configuration, and `kafka-server-start.sh FILE --override NAME=VALUE ...`, with the container's
+    /// variables filled in.
+    fn overrides(&self) -> Vec<Property> {
+        let variables = variables::of(&self.environment);
+        let option = |(key, value): (String, String)| Property {
+            line: self.line,
+            key,
+            value: variables::fill(&value, &variables),
+        };
+        let scripts = [&self.prepared, &self.command];
+        let written = scripts.into_iter().flat_map(|script| written::options(script));
+        written.chain(command::overrides(&self.command)).map(option).collect()
+    }
+
+    /// Whether it is a node of KRaft mode, as the image of Kafka's own makers is unless told otherwise.
+    fn is_kraft(&self) -> bool {
+        let quorum = [
+            "KAFKA_PROCESS_ROLES",
+            "KAFKA_CFG_PROCESS_ROLES",
+            "KAFKA_CONTROLLER_QUORUM_VOTERS",
+            "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS",
+            "KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS",
+            "KAFKA_KRAFT_CLUSTER_ID",
+        ];
+        let own = ["KAFKA_CFG_NODE_ID", "NODE_ID", "NODE_ROLE"];
+        let is_shipped = self.image.is_apaches() || self.image.is_kafka() && self.has(&own);
+        (self.has(&quorum) || is_shipped || self.is_own_kraft()) && !self.connects()
+    }
+
+    /// Whether it is of somebody's own making, and said to be such a node by nothing but its name.
+    fn is_own_kraft(&self) -> bool {
+        // Only formatting the disks of this mode needs the cluster's id.
+        let is_said = self.image.program().contains("kraft") || self.image.is_kafka() && self.has(&["CLUSTER_ID"]);
+        self.image.is_own() && is_said && self.mounted.is_none()
+    }
+
+    /// Whether it is a broker with ZooKeeper.
+    fn connects(&self) -> bool {
+        let connect = ["KAFKA_ZOOKEEPER_CONNECT", "KAFKA_CFG_ZOOKEEPER_CONNECT"];
+        self.has(&connect)
+            || self.image.is_kafka() && self.has(&["ZOOKEEPER_CONNECT"])
+            || self.environment.iter().any(|(name, ..)| self.is_own_connect(name))
+            || self.overrides().iter().any(|property| property.key == "zookeeper.connect")
+    }
+
+    /// Whether a variable of an image of somebody's own making says where ZooKeeper is.
+    fn is_own_connect(&self, variable: &str) -> bool {
+        let names = [
+            "ZOOKEEPER_CONNECT",
+            "ZOOKEEPER_CONNECTION_STRING",
+            "ZK_CONNECT",
+            "ZOOKEEPER_HOSTS",
+            "ZK_HOSTS",
+            "ZOOKEEPER_URL",
+            "ZOOKEEPER",
+        ];
+        self.is_named_broker() && names.iter().any(|name| variable.ends_with(name))
+    }
+
+    /// Programs around Kafka are told where ZooKeeper is, too. Only a broker is told who it is, or where it listens.
+    fn is_around_kafka(&self) -> bool {
+        let is_of_broker = |(name, ..): &(String, String, usize)| {
+            let option = name.trim_start_matches("KAFKA_").trim_start_matches("CFG_");
+            ["BROKER_ID", "NODE_ID", "LISTENERS", "ADVERTISED_"].iter().any(|start| option.starts_with(start))
+        };
+        [self.image.program(), &self.name].into_iter().any(programs::is_around_kafka)
+            && self.mounted.is_none()
+            && !command::starts_server(&self.command)
+            && !self.environment.iter().any(is_of_broker)
+    }
+
+    pub(super) fn is_broker(&self) -> bool {
+        let is_mounted = self.mounted.as_ref().is_some_and(|mounted| mounted.kind == Kind::Broker);
+        let is_other = self.is_tool() || self.is_around_kafka() || command::starts_zookeeper_alone(&self.command);
+        // One `env_file` may serve all containers.
+        let is_server = self.image.is_zookeeper() && !self.command.contains("kafka-server-start");
+        (self.connects() || self.is_kraft() || is_mounted) && !is_other && !is_server
+    }
+
+    /// Whether its name, or that of its image, is one of these with a number perhaps.
+    fn is_called(&self, names: &[&str]) -> bool {
+        let is = |text: &str, name: &str| {
+            let number = text.strip_prefix(name).map(|rest| rest.trim_start_matches(['-', '_']));
+            number.is_some_and(|number| number.chars().all(|c| c.is_ascii_digit()))
+        };
+        names.iter().any(|name| is(&self.name, name) || is(self.image.program(), name))
+    }
+
+    /// An image that is built here has no name of its own: what runs in it is what its service is called.
+    fn is_built_zookeeper(&self) -> bool {
+        self.image.program().is_empty() && self.is_called(&["zookeeper", "zoo", "zk"])
+    }
+
+    pub(super) fn is_zookeeper(&self) -> bool {
+        self.is_built_zookeeper()
+            || self.image.is_zookeeper()
+            || self.has(&["ZOO_MY_ID", "ZOO_SERVERS", "ZOOKEEPER_CLIENT_PORT"])
+            || command::starts_zookeeper(&self.command)
+            || self.mounted.as_ref().is_some_and(|mounted| mounted.kind == Kind::Ensemble)
+    }
+
+    /// Images of one's own put their variables into the placeholders of their file.
+    fn filled(&self, mounted: &Mounted) -> Source {
+        let mut source = mounted.source.clone();
+        if self.image.is_own() {
+            let variables = variables::of(&self.environment);
+            let open = source.properties.iter_mut().filter(|property| is_open(&property.value));
+            open.for_each(|property| property.value = with_variables(&property.value, &variables));
+        }
+        source
+    }
+
+    /// What the process reads: the file that is mounted, with the variables on top where the image does so, or the variables alone.
+    fn source(&self, own: Vec<Property>, aliases: &BTreeMap<String, String>) -> Source {
+        let mut source = match &self.mounted {
+            Some(mounted) if (mounted.merges || self.image.merges()) && !own.is_empty() => {
+                let at_mount = |property: &Property| Property { line: mounted.line, ..property.clone() };
+                let mut properties: Vec<Property> = self.filled(mounted).properties.iter().map(at_mount).collect();
+                properties.extend(own);
+                Source::new(&self.file, self.line, properties)
+            }
+            Some(mounted) => {
+                let mut source = self.filled(mounted);
+                // One file for several brokers leaves their ids to whoever starts them.
+                let ids = ["broker.id", "node.id"].into_iter().filter(|key| source.value(key).is_none());
+                let ids = ids.filter_map(|key| own.iter().rfind(|property| property.key == key).cloned());
+                source.properties.extend(ids.collect::<Vec<_>>());
+                if mounted.kind == Kind::Broker {
+                    source.properties.extend(self.overrides());
+                }
+                source
+            }
+            None => Source::new(&self.file, self.line, own),
+        };
+        for property in &mut source.properties {
+            let names_hosts = ["zookeeper.connect", "controller.quorum."];
+            if names_hosts.iter().any(|key| property.key.starts_with(key)) || property.key.starts_with("server.") {
+                property.value = rename(&property.value, aliases);
+            }
+        }
+        source
+    }
+
+    /// `KAFKA_A_B` is `a.b`, with bitnami `KAFKA_CFG_A_B`; with Confluent a doubled underscore is one, and three are a hyphen. Debezium has
+    /// some names of its own.
+    fn broker(&self, aliases: &BTreeMap<String, String>) -> Source {
+        let option = |(name, value, line): &(String, String, usize)| {
+            if name == "NODE_ROLE" {
+                let roles = if matches!(value.as_str(), "broker" | "controller") { value } else { "broker,controller" };
+                return Some(Property { line: *line, key: "process.roles".to_owned(), value: roles.to_owned() });
+            }
+            let own = || if self.is_own_connect(name) { Some("ZOOKEEPER_CONNECT") } else { self.own_option(name) };
+            let name =
+                name.strip_prefix("KAFKA_CFG_").or_else(|| name.strip_prefix("KAFKA_")).or(plain(name)).or_else(own)?;
+            let key = name.to_lowercase().replace("___", "-").replace("__", "\0").replace('_', ".").replace('\0', "_");
+            let is_option =
+                !NO_OPTIONS.iter().any(|other| name.starts_with(other)) || NotSimulated::of(&key, value).is_some();
+            is_option.then(|| Property { line: *line, key, value: value.clone() })
+        };
+        let mut properties: Vec<Property> = self.environment.iter().filter_map(option).collect();
+        if matches!(self.replicas, Replicas::Ordinals(_)) && self.has(&["BROKER_ID_COMMAND"]) {
+            // What that command prints is made of the pod's name.
+            properties.insert(
+                0,
+                Property { line: self.line, key: "broker.id".to_owned(), value: "${HOSTNAME##*-}".to_owned() },
+            );
+        }
+        // Of what a script leaves open, variables say more.
+        let is_given = |property: &Property| properties.iter().any(|known| known.key == property.key);
+        let written: Vec<Property> =
+            self.overrides().into_iter().filter(|it| !it.value.contains('$') || !is_given(it)).collect();
+        properties.extend(written);
+        if !self.image.is_confluent() && self.mounted.is_none() {
+            // These images start from the file that Kafka ships.
+            let shipped = [("offsets.topic.replication.factor", "1"), ("group.initial.rebalance.delay.ms", "0")];
+            let shipped =
+                shipped.map(|(key, value)| Property { line: self.line, key: key.to_owned(), value: value.to_owned() });
+            properties.splice(0..0, shipped);
+        }
+        if self.is_kraft() && self.mounted.is_none() {
+            self.complete(&mut properties);
+        }
+        if self.image.is_own() {
+            // Voters were written for `sed`.
+            properties.iter_mut().for_each(|property| property.value = property.value.replace("\\@", "@"));
+        }
+        let named = || self.environment.iter().find(|(name, ..)| name.eq_ignore_ascii_case("KAFKA_VERSION"));
+        let (tagged, named) = (self.image.kafka(), named().and_then(|(_, version, _)| Named::parse(version)));
+        // The tag of an image of one's own may count its builds.
+        let release = if self.image.is_own() { named.or(tagged) } else { tagged.or(named) };
+        Source { release, known: self.known(), ..self.source(properties, aliases) }
+    }
+
+    /// How much of a broker's configuration the description tells.
+    fn known(&self) -> Known {
+        let is_scripted = [&self.command, &self.prepared].iter().any(|it| !it.trim().is_empty()) || self.replaces_entry;
+        if is_scripted || self.image.is_own() || self.missing.is_some() {
+            Known::Roughly
+        } else if self.image.is_confluent() && self.mounted.is_none() && matches!(self.replicas, Replicas::FromOne(_)) {
+            Known::ButListeners
+        } else {
+            Known::Partly
+        }
+    }
+
+    /// The option in the name of a variable that an image of somebody's own making has: `OVERRIDE_MIN_INSYNC_REPLICAS`.
+    fn own_option<'a>(&self, variable: &'a str) -> Option<&'a str> {
+        let (_, option) = variable.split_once('_').filter(|_| self.is_named_broker())?;
+        is_modelled(&option.to_lowercase().replace('_', ".")).then_some(option)
+    }
+
+    /// What images say of a node of KRaft mode that nothing else is said of: it is a cluster by itself.
+    fn complete(&self, properties: &mut Vec<Property>) {
+        let mut add = |keys: &[&str], value: &dyn Fn(&[Property]) -> String| {
+            if !properties.iter().any(|property| keys.contains(&property.key.as_str())) {
+                let value = value(properties);
+                properties.insert(0, Property { line: self.line, key: keys[0].to_owned(), value });
+            }
+        };
+        add(&["process.roles"], &|_| "broker,controller".to_owned());
+        // Pods of a set are told apart by their numbers, whoever makes ids of them.
+        let id = if let Replicas::Ordinals(2..) = self.replicas { "${HOSTNAME##*-}" } else { "1" };
+        add(&["node.id", "broker.id"], &|_| id.to_owned());
+        add(&["controller.quorum.voters", "controller.quorum.bootstrap.servers"], &|known| {
+            if self.is_own_kraft() {
+                // Its start script lists all pods.
+                return "${VOTERS}".to_owned();
+            }
+            let id = known.iter().find(|property| matches!(property.key.as_str(), "node.id" | "broker.id"));
+            format!("{}@localhost:9093", id.map_or("1", |id| id.value.trim()))
+        });
+    }
+
+    /// `ZOOKEEPER_TICK_TIME` and `ZOO_TICK_TIME` are `tickTime`. Images differ in their defaults and in how they list the ensemble.
+    fn server(&self, aliases: &BTreeMap<String, String>) -> Source {
+        let property =
+            |key: &str, value: &str, line: usize| Property { line, key: key.to_owned(), value: value.to_owned() };
+        let mut properties: Vec<Property> = Vec::new();
+        if self.mounted.is_none() {
+            let defaults = self.image.server_defaults().iter().chain(&[("dataDir", "/data")]);
+            properties.extend(defaults.map(|(key, value)| property(key, value, self.line)));
+        }
+        for (name, value, line) in &self.environment {
+            let Some(name) = ["ZOOKEEPER_", "ZOO_", "ZK_"].iter().find_map(|start| name.strip_prefix(start)) else {
+                continue;
+            };
+            if name == "SERVERS" {
+                let listed = value.split([' ', ',', ';']).filter(|part| part.contains(':'));
+                properties.extend((1..).zip(listed).map(|(id, text)| server_line(id, text, *line)));
+            } else if !NO_SERVER_OPTIONS.iter().any(|other| name.starts_with(other)) {
+                properties.push(property(&camel_case(name), value, *line));
+            }
+        }
+        if let Some((_, arguments)) = self.command.split_once("start-zookeeper") {
+            // The script of Kubernetes' own tutorial, with the options that end up in its `zoo.cfg`.
+            let options = arguments.split_whitespace().filter_map(|word| word.strip_prefix("--")?.split_once('='));
+            let limits = options.filter(|(name, _)| ["tick_time", "init_limit", "sync_limit"].contains(name));
+            properties.extend(limits.map(|(name, value)| property(&camel_case(name), value, self.line)));
+        }
+        Source { zookeeper: self.image.zookeeper(), ..self.source(properties, aliases) }
+    }
+}
+
+/// What an option is called by images that put nothing before its name: Debezium's, and those of tutorials.
+fn plain(variable: &str) -> Option<&str> {
+    match variable {
+        "ZOOKEEPER_CONNECT" | "BROKER_ID" | "NODE_ID" | "DEFAULT_REPLICATION_FACTOR" | "MIN_INSYNC_REPLICAS" => {
+            Some(variable)
+        }
+        "DEFAULT_MIN_INSYNC_REPLICAS" => Some("MIN_INSYNC_REPLICAS"),
+        _ => None,
+    }
+}
+
+/// `server.1=zoo1:2888:3888`, `zoo1:2888:3888::1`, or `zoo1:2888:3888` as the `id`th of a list.
+fn server_line(id: u64, text: &str, line: usize) -> Property {
+    let (key, value) = match (text.strip_prefix("server.").and_then(|rest| rest.split_once('=')), text.split_once("::"))
+    {
+        (Some((id, value)), _) => (format!("server.{id}"), value),
+        (None, Some((value, id))) => (format!("server.{id}"), value),
+        (None, None) => (format!("server.{id}"), text),
+    };
+    Property { line, key, value: value.to_owned() }
+}
+
+/// `TICK_TIME` is `tickTime`.
+fn camel_case(name: &str) -> String {
+    let mut words = name.split('_').map(str::to_lowercase);
+    let first = words.next().unwrap_or_default();
+    words.fold(first, |name, word| {
+        let (initial, rest) = word.split_at(word.chars().next().map_or(0, char::len_utf8));
+        format!("{name}{}{rest}", initial.to_uppercase())
+    })
+}
+
+/// The text with each host by its service's name.
+pub(super) fn rename(text: &str, aliases: &BTreeMap<String, String>) -> String {
+    let is_name = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
+    let mut renamed = String::new();
+    for part in text.split_inclusive(|c| !is_name(c)) {
+        let name = part.trim_end_matches(|c| !is_name(c));
+        renamed.push_str(aliases.get(name).map_or(name, String::as_str));
+        renamed.push_str(&part[name.len()..]);
+    }
+    renamed
+}

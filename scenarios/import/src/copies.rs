@@ -1,0 +1,178 @@
+//! Who copies records from one cluster into another, as far as files other than MirrorMaker's own say it.
+
+use faultline_scenario::mirror::{LagBound, Mirror};
+use faultline_scenario::scenario::Scenario;
+use faultline_types::id::ClusterId;
+
+use super::address::{Endpoint, is_same, normal, split_host};
+use super::separate::Group;
+use super::source::Source;
+use super::{Findings, Place, mirror_maker};
+
+/// The port of a broker whose address names none.
+const BROKER_PORT: u16 = 9092;
+/// What people call the cluster that is copied.
+const ORIGINS: &[&str] = &["source", "src", "origin", "primary", "active", "main", "prod", "production"];
+
+/// A process that copies records from one cluster into another.
+pub(super) enum Copier {
+    /// By a configuration in the words of MirrorMaker's own file, which the user has named.
+    Told(Source),
+    /// By one that other files bring in.
+    Found(Source),
+    /// By another tool.
+    Other(Other),
+}
+
+/// What is known of a copy that another tool than MirrorMaker 2 makes.
+#[derive(Debug)]
+pub(super) struct Other {
+    /// What the process is called.
+    pub(super) name: String,
+    pub(super) file: String,
+    pub(super) line: usize,
+    /// Brokers of the cluster that it reads; none if nothing says so.
+    pub(super) from: Vec<String>,
+    /// Brokers of the cluster that it writes to; none if nothing says so.
+    pub(super) to: Vec<String>,
+}
+
+/// The same between two clusters.
+#[derive(Debug)]
+pub(super) struct Copy {
+    file: String,
+    line: usize,
+    from: ClusterId,
+    to: ClusterId,
+    /// What is said of it.
+    text: String,
+}
+
+impl Other {
+    /// Finds its clusters among those of the files. Nothing comes of it where there is one cluster only.
+    pub(super) fn between(self, parts: &[(String, Group)], findings: &mut Findings) -> Option<Copy> {
+        let place = Place { file: &self.file, line: self.line };
+        let find = |servers: &[String]| parts.iter().position(|(_, group)| is_reached(group, servers));
+        let other = |one: usize| (parts.len() == 2).then(|| 1 - one);
+        let (from, to) = (find(&self.from), find(&self.to));
+        let (from, to) = match (from, to) {
+            (Some(from), to) => (Some(from), to.or_else(|| other(from))),
+            (None, Some(to)) => (other(to), Some(to)),
+            (None, None) if parts.len() == 2 => (Some(0), Some(1)),
+            (None, None) => (None, None),
+        };
+        if parts.len() < 2 {
+            return None;
+        }
+        let (Some(from), Some(to)) = (from, to.filter(|to| Some(*to) != from)) else {
+            findings.assume(place, format!("skipping `{}`: no file says what it replicates", self.name));
+            return None;
+        };
+        // Workers that say where they live, and not what they read, may live at either end.
+        let is_origin = |part: usize| ORIGINS.contains(&parts[part].0.as_str());
+        let is_turned = self.from.is_empty() && is_origin(to) && !is_origin(from);
+        let (from, to) = if is_turned { (to, from) } else { (from, to) };
+        let text = format!(
+            "`{}` copies everything from {} to {}, as MirrorMaker 2 does",
+            self.name, parts[from].0, parts[to].0
+        );
+        Some(Copy { file: self.file, line: self.line, from: ClusterId(from as u8), to: ClusterId(to as u8), text })
+    }
+}
+
+impl Copy {
+    /// The mirror that does it; `None` if there is one between these clusters, or none could work.
+    pub(super) fn mirror(&self, scenario: &mut Scenario, findings: &mut Findings) -> Option<Mirror> {
+        let (from, to) = (self.from, self.to);
+        if scenario.mirrors.iter().any(|mirror| (mirror.from, mirror.to) == (from, to)) {
+            return None;
+        }
+        let source = Source::new(&self.file, self.line, Vec::new());
+        let brokers = scenario.seen_from(to).cluster.kafka.brokers.len();
+        let replicas = usize::from(scenario.seen_from(from).workload.replication_factor).min(brokers).max(1);
+        let mut config = scenario.mirror_defaults(to);
+        config.connect.replication_factor = replicas as _;
+        let workers = vec![mirror_maker::worker_host(scenario, to, findings, &source)];
+        let mirror = Mirror { from, to, workers, config, lag: LagBound::default(), stands_by: false };
+        let mut wrong = Findings::default();
+        mirror_maker::check(&source, scenario, &mirror, &mut wrong);
+        let works = wrong.errors.is_empty();
+        if works {
+            findings.assume(Place { file: &self.file, line: self.line }, self.text.clone());
+        }
+        findings.left_out(wrong);
+        works.then_some(mirror)
+    }
+}
+
+/// Whether a broker of these listens on a port of `servers`, whatever their names.
+pub(super) fn shares_port(group: &Group, servers: &[String]) -> bool {
+    let port = |text: &str| Endpoint::parse(text.rsplit("://").next()?, BROKER_PORT).map(|endpoint| endpoint.port);
+    let listeners = |broker: &Source| -> Vec<Option<u16>> {
+        let options = ["advertised.listeners", "listeners"].iter().filter_map(|option| broker.value(option));
+        options.flat_map(|text| text.split(',')).map(port).collect()
+    };
+    let ports: Vec<Option<u16>> = group.brokers.iter().flat_map(listeners).collect();
+    servers.iter().any(|server| ports.contains(&port(server)))
+}
+
+/// Whether a client that is told `servers` gets to a broker of these.
+pub(super) fn is_reached(group: &Group, servers: &[String]) -> bool {
+    servers.iter().any(|server| {
+        let server = server.rsplit("://").next().unwrap_or_default();
+        is_of_operator(group, server) || group.brokers.iter().any(|broker| answers(broker, server))
+    })
+}
+
+/// An operator's service for all brokers: Strimzi's `NAME-kafka-bootstrap.NAMESPACE`, or Confluent's `NAME.NAMESPACE`.
+fn is_of_operator(group: &Group, server: &str) -> bool {
+    let Some((name, namespace)) = group.called.as_deref().and_then(|called| called.split_once('/')) else {
+        return false;
+    };
+    let mut labels = split_host(server).0.split('.');
+    let service = labels.next().unwrap_or_default();
+    let is_its = service.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with("-kafka-"));
+    is_its && labels.next().is_none_or(|label| namespace.is_empty() || label == namespace)
+}
+
+fn answers(broker: &Source, server: &str) -> bool {
+    let addresses = ["advertised.listeners", "listeners", "advertised.host.name", "host.name"];
+    let mut told = addresses.iter().filter_map(|option| broker.value(option)).flat_map(|text| text.split(','));
+    let Some(endpoint) = Endpoint::parse(server, BROKER_PORT) else { return false };
+    if !endpoint.is_known() {
+        // Everybody is `localhost`: the port tells them apart.
+        let listeners = ["advertised.listeners", "listeners"].iter().filter_map(|option| broker.value(option));
+        let mut listeners = listeners.flat_map(|text| text.split(',')).peekable();
+        let plain = || broker.value("port").map_or(Some(BROKER_PORT), |port| port.parse().ok());
+        let is_it = |text: &str| {
+            let listens = Endpoint::parse(text.rsplit("://").next().unwrap_or_default(), BROKER_PORT);
+            listens.is_some_and(|listens| !listens.is_known() && listens.port == endpoint.port)
+        };
+        return if listeners.peek().is_none() { plain() == Some(endpoint.port) } else { listeners.any(is_it) };
+    }
+    let host = endpoint.host.as_str();
+    let is_pod = |machine: &str| {
+        // A service is called like the set of its pods.
+        let number =
+            machine.strip_prefix(host.split('.').next().unwrap_or_default()).and_then(|rest| rest.strip_prefix('-'));
+        number.is_some_and(|number| !number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit()))
+    };
+    let machine = broker.machine.as_deref().map(normal);
+    machine.is_some_and(|machine| is_same(&machine, host) || is_pod(&machine))
+        || told.any(|text| is_same(&normal(split_host(text.trim().rsplit("://").next().unwrap_or_default()).0), host))
+}
+
+impl Copier {
+    /// Calls hosts by the names of their services.
+    pub(super) fn rename(&mut self, aliases: &std::collections::BTreeMap<String, String>) {
+        let renamed = |text: &mut String| *text = super::container::rename(text, aliases);
+        match self {
+            Self::Told(source) | Self::Found(source) => {
+                let servers =
+                    source.properties.iter_mut().filter(|property| property.key.ends_with(".bootstrap.servers"));
+                servers.for_each(|property| renamed(&mut property.value));
+            }
+            Self::Other(other) => other.from.iter_mut().chain(&mut other.to).for_each(renamed),
+        }
+    }
+}

@@ -1,0 +1,187 @@
+//! Files that describe whole clusters: docker-compose, operators' resources, Helm values, Kubernetes manifests.
+
+use faultline_scenario::yaml::node::{self, Node, Value};
+
+use super::copies::Copier;
+use super::fields::Fields;
+use super::project::normal;
+use super::separate::{self, Group};
+use super::several::File;
+use super::{
+    Beside, Findings, Place, compose, confluent, container, helm, helm_values, kubernetes, node_pools, placeholders,
+    resources, strimzi,
+};
+
+/// How an encrypted value begins.
+const ENCRYPTED: &str = "ENC[AES256_GCM,";
+
+/// Start of the line that names each file where [`Beside`] returns several as one text.
+pub const FILE_MARK: &str = "# faultline-file: ";
+
+/// One document of a YAML file.
+pub(super) struct Document<'a> {
+    pub(super) file: &'a str,
+    pub(super) node: Node,
+}
+
+/// What was found in the files.
+#[derive(Default)]
+pub(super) struct Read {
+    pub(super) groups: Vec<Group>,
+    pub(super) copiers: Vec<Copier>,
+    pub(super) lines: Lines,
+}
+
+/// Files that were put together as if they were one: each with the number of lines before it.
+#[derive(Debug, Default)]
+pub(super) struct Lines(pub(super) Vec<(String, usize)>);
+
+impl Lines {
+    /// Names the file in which something really stands.
+    pub(super) fn place(&self, file: &mut String, line: &mut usize) {
+        if self.0.first().is_none_or(|(first, _)| first != file) {
+            return;
+        }
+        if let Some((name, before)) = self.0.iter().rfind(|(_, before)| *line > *before) {
+            file.clone_from(name);
+            *line -= before;
+        }
+    }
+}
+
+/// Reads files. `own` are property files of processes that they describe; `are_several` is whether it is known from elsewhere that
+/// they describe several clusters.
+pub(super) fn read(
+    files: &[File<'_>],
+    own: &[File<'_>],
+    are_several: bool,
+    beside: Beside<'_>,
+    findings: &mut Findings,
+) -> Read {
+    let mut documents: Vec<Document<'_>> = Vec::new();
+    let mut empty = None;
+    for (file, text) in files {
+        if let Some(at) = text.find(ENCRYPTED) {
+            let line = text[..at].matches('\n').count() + 1;
+            let what = "values here are encrypted, by sops it seems: name what `sops --decrypt` prints";
+            findings.error(Place { file, line }, what);
+        }
+        match node::documents(text) {
+            Ok(nodes) if nodes.iter().all(is_nothing) => empty = empty.or(Some(file)),
+            Ok(nodes) => documents.extend(nodes.into_iter().flat_map(objects).map(|node| Document { file, node })),
+            Err(_) if helm::is_template(text) => findings.error(
+                Place { file, line: 1 },
+                "a template of Helm is no YAML yet: name the chart's values, or what `helm template` prints",
+            ),
+            Err((at, message)) => findings.error(Place { file, line: at.line }, message + placeholders::hint(text)),
+        }
+    }
+    if let (Some(file), true) = (empty, documents.is_empty()) {
+        findings.error(Place { file, line: 1 }, "the file is empty, but for comments perhaps");
+    }
+    if !findings.errors.is_empty() {
+        return Read::default();
+    }
+    let has = |is_it: fn(&Node) -> bool| documents.iter().any(|document| is_it(&document.node));
+    let runs_containers = has(compose::is_compose) || has(kubernetes::is_workload);
+    if let (Some((file, _)), false) = (own.first(), runs_containers) {
+        findings.error(Place { file, line: 1 }, container::IN_VAIN);
+        return Read::default();
+    }
+    let first = files.first().map_or("", |(file, _)| file);
+    let lacks_quorum = has(confluent::is_its) && !has(confluent::is_quorum);
+    let is_incomplete = lacks_quorum || strimzi::without_pools(&documents).is_some();
+    let neighbours = is_incomplete.then(|| beside("./")).flatten().map(|text| split(first, &text)).unwrap_or_default();
+    let missing = missing_parts(&documents, &neighbours, lacks_quorum, findings);
+    documents.extend(missing);
+    let fields = &Fields::default();
+    let has = |is_it: fn(&Node) -> bool| documents.iter().any(|document| is_it(&document.node));
+    let read = if has(strimzi::is_kafka) {
+        let groups = strimzi::read(&documents, fields, findings);
+        Read { groups, copiers: strimzi::copiers(&documents, fields), ..Read::default() }
+    } else if has(strimzi::is_copier) {
+        let told = |copier: Copier| if let Copier::Found(source) = copier { Copier::Told(source) } else { copier };
+        Read { copiers: strimzi::copiers(&documents, fields).into_iter().map(told).collect(), ..Read::default() }
+    } else if has(confluent::is_its) {
+        Read { groups: confluent::read(&documents, fields, findings), ..Read::default() }
+    } else if has(helm::is_values)
+        && let Some((node, lines)) = helm_values::together(files, beside)
+    {
+        Read { groups: vec![helm::read(&Document { file: first, node }, beside, findings)], lines, ..Read::default() }
+    } else if has(compose::is_compose) {
+        let (brokers, ensemble, copiers, lines) = compose::read(files, own, beside, findings);
+        let groups = separate::clusters(brokers, ensemble, !copiers.is_empty() || are_several, findings);
+        Read { groups, copiers, lines }
+    } else if has(kubernetes::is_workload) {
+        let (brokers, ensemble) = kubernetes::read(&documents, own, beside, findings);
+        Read { groups: separate::clusters(brokers, ensemble, are_several, findings), ..Read::default() }
+    } else {
+        findings.error(Place { file: first, line: 1 }, EXPECTED);
+        Read::default()
+    };
+    resources::report(&documents, fields, findings);
+    read
+}
+
+/// Splits a text of [`Beside`] into its files. Text before the first [`FILE_MARK`] is attributed to `name`.
+pub(super) fn split(name: &str, text: &str) -> Vec<(String, String)> {
+    let mut files = vec![(name.to_owned(), String::new())];
+    for line in text.split_inclusive('\n') {
+        match (line.strip_prefix(FILE_MARK), files.last_mut()) {
+            (None, Some((_, text))) => text.push_str(line),
+            (path, _) => files.push((normal(path.unwrap_or_default().trim_end()), String::new())),
+        }
+    }
+    files.retain(|(_, text)| !text.is_empty());
+    files
+}
+
+/// Returns the node pools, controllers or ZooKeeper servers that `documents` lack and `neighbours` have.
+fn missing_parts<'a>(
+    documents: &[Document<'_>],
+    neighbours: &'a [(String, String)],
+    lacks_quorum: bool,
+    findings: &mut Findings,
+) -> Vec<Document<'a>> {
+    let is_pool = |node: &Node| {
+        let is_its = |it: &Document<'_>| strimzi::is_kafka(&it.node) && node_pools::belongs_to(node, &it.node);
+        node_pools::cluster_of(node).is_some() && documents.iter().any(is_its)
+    };
+    let mut missing = Vec::new();
+    for (file, text) in neighbours {
+        // The user did not name these files, so one that is no YAML is no error.
+        let nodes = node::documents(text).unwrap_or_default().into_iter();
+        for node in nodes.filter(|node| is_pool(node) || lacks_quorum && confluent::is_quorum(node)) {
+            let (kind, name) = (node.text("kind").unwrap_or_default(), resources::name(&node).unwrap_or_default());
+            let text = format!("including the {kind} `{name}` from this manifest in the same directory");
+            findings.assume(Place { file, line: node.at.line }, text);
+            missing.push(Document { file, node });
+        }
+    }
+    missing
+}
+
+/// The objects of a list, as `kubectl get -o yaml` prints it; any other document itself.
+fn objects(document: Node) -> Vec<Node> {
+    match document.get("items").filter(|_| document.text("kind") == Some("List")) {
+        Some(items) => items.items().to_vec(),
+        None => vec![document],
+    }
+}
+
+/// What is said of a file that is none of those.
+pub(super) const EXPECTED: &str = "expected a docker-compose file with `services`, a Kafka resource of Strimzi, Confluent or \
+                                   Event Streams, values of a Helm chart for Kafka, or a stateful set of Kubernetes; of a chart of your own name what `helm template` prints";
+
+/// Whether all documents of a text are `other` things than what describes clusters.
+pub(super) fn is_unknown(text: &str, other: fn(&Node) -> bool) -> bool {
+    let known = [strimzi::is_kafka, confluent::is_its, helm::is_values, compose::is_compose, kubernetes::is_workload];
+    let documents = node::documents(text).unwrap_or_default();
+    let is_other = |node: &Node| other(node) && !known.iter().any(|is_known| is_known(node));
+    documents.iter().any(|node| !is_nothing(node)) && documents.iter().all(|node| is_nothing(node) || is_other(node))
+}
+
+/// Whether a document holds no value: comments are none.
+fn is_nothing(node: &Node) -> bool {
+    matches!(&node.value, Value::Scalar(text) if text.trim().is_empty())
+}

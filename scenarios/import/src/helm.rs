@@ -1,0 +1,411 @@
+//! Values of Helm charts for Kafka: those of Bitnami and Confluent, and the one of the incubator.
+//!
+//! Values say only what differs from a chart's own, whose defaults are filled in here.
+
+use faultline_scenario::yaml::node::Node;
+
+use super::describe::Document;
+use super::fields::{EPHEMERAL, Fields};
+use super::helm_chart::{self, KRAFT_BY_DEFAULT, KRAFT_ONLY, SECTIONS};
+use super::images::Image;
+use super::managed::{self, Member, Server};
+use super::properties::{self, Property};
+use super::release::Named;
+use super::scheduling::{self, Constraints, Set, Site, ZONE_LABEL};
+use super::separate::Group;
+use super::source::Source;
+use super::{Beside, Findings, Place};
+
+/// Values of Bitnami's chart, each with the option that it sets.
+const OPTIONS: &[(&str, &str)] = &[
+    ("defaultReplicationFactor", "default.replication.factor"),
+    ("offsetsTopicReplicationFactor", "offsets.topic.replication.factor"),
+    ("transactionStateLogReplicationFactor", "transaction.state.log.replication.factor"),
+    ("transactionStateLogMinIsr", "transaction.state.log.min.isr"),
+    ("numPartitions", "num.partitions"),
+    ("autoCreateTopicsEnable", "auto.create.topics.enable"),
+    ("deleteTopicEnable", "delete.topic.enable"),
+    ("maxMessageBytes", "message.max.bytes"),
+    ("logRetentionHours", "log.retention.hours"),
+    ("logFlushIntervalMessages", "log.flush.interval.messages"),
+    ("logFlushIntervalMs", "log.flush.interval.ms"),
+    ("logRetentionBytes", "log.retention.bytes"),
+    ("logRetentionCheckIntervalMs", "log.retention.check.interval.ms"),
+    ("logSegmentBytes", "log.segment.bytes"),
+    ("logsDirs", "log.dirs"),
+    ("numIoThreads", "num.io.threads"),
+    ("numNetworkThreads", "num.network.threads"),
+    ("numRecoveryThreadsPerDataDir", "num.recovery.threads.per.data.dir"),
+    ("zookeeperConnectionTimeoutMs", "zookeeper.connection.timeout.ms"),
+];
+/// Values that only a chart for Kafka has.
+const SURE: &[&str] =
+    &["defaultReplicationFactor", "offsetsTopicReplicationFactor", "externalZookeeper", "kraft", "minBrokerId"];
+/// Values of which such a chart has several, and others one at most.
+const LIKELY: &[&str] = &[
+    "replicaCount",
+    "zookeeper",
+    "controller",
+    "broker",
+    "listeners",
+    "extraConfig",
+    "autoCreateTopicsEnable",
+    "provisioning",
+    "externalAccess",
+    "auth",
+];
+/// Nodes of Bitnami's chart in KRaft mode that are brokers alone are numbered from here on.
+const FIRST_BROKER: usize = 100;
+
+/// Whose chart it is.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Chart {
+    Bitnami,
+    Confluent,
+    Incubator,
+}
+
+/// The values of the chart for Kafka, which may stand among those of a chart that brings it along.
+fn values(document: &Node) -> Option<(Chart, &Node)> {
+    let is_object = ["apiVersion", "services", "kind"].iter().any(|field| document.get(field).is_some());
+    if is_object {
+        return None;
+    }
+    if let Some(values) = document.get("cp-kafka") {
+        return Some((Chart::Confluent, values));
+    }
+    [Some(document), document.get("kafka")].into_iter().flatten().find_map(|values| {
+        let has = |names: &[&str]| names.iter().filter(|name| values.get(name).is_some()).count();
+        if has(&["configurationOverrides"]) > 0 {
+            let is_confluents = has(&["cp-zookeeper", "brokers"]) > 0;
+            return Some((if is_confluents { Chart::Confluent } else { Chart::Incubator }, values));
+        }
+        let is_map = values.entries().iter().all(|(key, node)| key.name != "image" || node.scalar().is_none());
+        (is_map && (has(SURE) > 0 || has(LIKELY) > 1)).then_some((Chart::Bitnami, values))
+    })
+}
+
+/// Whether a YAML document holds such values.
+pub(super) fn is_values(document: &Node) -> bool {
+    values(document).is_some()
+}
+
+/// Whether a text is a template, from which Helm makes YAML.
+pub(super) fn is_template(text: &str) -> bool {
+    ["{{- ", "{{ .", "{{ include", "{{ template"].iter().any(|mark| text.contains(mark))
+}
+
+/// The image of `image: {repository, tag}`, or of `image` and `imageTag`.
+fn image(values: &Node, fields: &Fields) -> Image {
+    let text = |path: &[&str]| fields.text(values, path).unwrap_or_default();
+    let repository = fields.text(values, &["image"]).unwrap_or_else(|| text(&["image", "repository"]));
+    Image::new(format!("{repository}:{}{}", text(&["image", "tag"]), text(&["imageTag"])))
+}
+
+/// The values of one chart, with their file.
+struct Reader<'a> {
+    place: Place<'a>,
+    values: &'a Node,
+    fields: &'a Fields,
+    /// Prefix of the pods' names.
+    name: &'a str,
+    /// Major version of Bitnami's chart, if it is known.
+    major: Option<u32>,
+    release: Option<Named>,
+}
+
+/// A stateful set of the chart.
+struct Pods<'a> {
+    name: String,
+    /// The section that describes it.
+    section: Option<&'a Node>,
+    count: usize,
+    first_id: usize,
+    is_broker: bool,
+    /// Whether the pods are controllers or ZooKeeper servers.
+    is_voter: bool,
+}
+
+/// Returns the cluster that a chart starts, and reports the values that are not imported.
+pub(super) fn read(Document { file, node }: &Document<'_>, beside: Beside<'_>, findings: &mut Findings) -> Group {
+    let Some((chart, values)) = values(node) else { return Group::default() };
+    let fields = &Fields::of_values();
+    let major = (chart == Chart::Bitnami).then(|| helm_chart::major(file, beside, findings)).flatten();
+    let release = image(values, fields).kafka().or_else(|| helm_chart::release(major?));
+    let name = fields.text(values, &["fullnameOverride"]).or(fields.text(node, &["fullnameOverride"]));
+    let name = name.unwrap_or(if chart == Chart::Confluent { "cp-kafka" } else { "kafka" });
+    let line = values.entries().first().map_or(values.at.line, |(key, _)| key.at.line);
+    fields.parsed(values, &["enabled"], |enabled| (enabled == "true").then_some(()));
+    let reader = Reader { place: Place { file, line }, values, fields, name, major, release };
+    let all = |key: &str, usual, findings: &mut Findings| Pods {
+        count: reader.count(Some(values), &[key], usual, "brokers", findings),
+        ..reader.unsectioned()
+    };
+    let zookeeper = node.get("cp-zookeeper").or(values.get("cp-zookeeper")).or(values.get("zookeeper"));
+    let group = match chart {
+        Chart::Bitnami if reader.is_kraft() => reader.kraft(findings),
+        Chart::Bitnami if reader.has_sections() => {
+            reader.with_zookeeper(reader.brokers(findings), zookeeper, 1, findings)
+        }
+        Chart::Bitnami => reader.with_zookeeper(all("replicaCount", 1, findings), zookeeper, 1, findings),
+        Chart::Confluent => reader.with_zookeeper(all("brokers", 3, findings), zookeeper, 3, findings),
+        Chart::Incubator => reader.with_zookeeper(all("replicas", 3, findings), zookeeper, 3, findings),
+    };
+    if let Some(major) = major.filter(|major| *major >= SECTIONS) {
+        let removed = OPTIONS.iter().map(|(name, _)| *name).chain(["replicaCount", "minBrokerId"]);
+        for value in removed.filter_map(|name| values.get(name)) {
+            fields.skip(value, format!("version {major} of the chart ignores it"));
+        }
+    }
+    if std::ptr::eq(values, node) {
+        fields.report(file, node, "", findings);
+    } else {
+        // The other values are those of other charts.
+        let is_ours = |child: &Node| std::ptr::eq(child, values) || zookeeper.is_some_and(|it| std::ptr::eq(child, it));
+        for (key, child) in node.entries().iter().filter(|(_, child)| is_ours(child)) {
+            fields.report(file, child, &key.name, findings);
+        }
+    }
+    group
+}
+
+impl<'a> Reader<'a> {
+    /// Whether the nodes of Bitnami's chart run without ZooKeeper.
+    fn is_kraft(&self) -> bool {
+        if self.major.is_some_and(|major| major >= KRAFT_ONLY) {
+            return true;
+        }
+        if let Some(enabled) = self.fields.flag(self.values, &["kraft", "enabled"]) {
+            return enabled;
+        }
+        let zookeeper = self.values.get("zookeeper").and_then(|zookeeper| zookeeper.text("enabled"));
+        if zookeeper == Some("true") || !self.external_servers().is_empty() {
+            return false;
+        }
+        if let Some(major) = self.major {
+            return major >= KRAFT_BY_DEFAULT;
+        }
+        if let Some(release) = self.release.as_ref().filter(|named| named.release.with_zookeeper().is_none()) {
+            return release.release.in_kraft().is_some();
+        }
+        let has = |name: &str| self.values.get(name).is_some();
+        has("controller") || has("broker") || zookeeper == Some("false") || !(has("zookeeper") || has("replicaCount"))
+    }
+
+    /// Whether Bitnami's chart describes its nodes in the sections `controller` and `broker`.
+    fn has_sections(&self) -> bool {
+        let has = |name: &str| self.values.get(name).is_some();
+        let by_values = || has("controller") || !has("replicaCount") && (has("broker") || self.is_kraft());
+        self.major.map_or_else(by_values, |major| major >= SECTIONS)
+    }
+
+    fn external_servers(&self) -> Vec<&'a str> {
+        listed(self.fields.take(self.values, &["externalZookeeper", "servers"]))
+    }
+
+    /// Returns the number of pods in the first of `keys` that is set. The chart's default is reported.
+    fn count(&self, section: Option<&Node>, keys: &[&str], usual: usize, what: &str, findings: &mut Findings) -> usize {
+        let given = keys.iter().find_map(|key| self.fields.replicas(self.place.file, section?, key, findings));
+        given.unwrap_or_else(|| {
+            findings.assume(self.place, format!("the number of {what} is {usual}, the chart's default"));
+            usual
+        })
+    }
+
+    /// Returns the one set of a chart without sections, still without pods.
+    fn unsectioned(&self) -> Pods<'a> {
+        let first_id = self.fields.number(self.values, &["minBrokerId"]).unwrap_or(0);
+        Pods {
+            name: self.name.to_owned(),
+            section: Some(self.values),
+            count: 0,
+            first_id,
+            is_broker: true,
+            is_voter: false,
+        }
+    }
+
+    /// Returns the set of the section `broker`.
+    fn brokers(&self, findings: &mut Findings) -> Pods<'a> {
+        let section = self.values.get("broker");
+        let count = section.and_then(|it| self.fields.replicas(self.place.file, it, "replicaCount", findings));
+        let first_id = self.fields.number(self.values, &["broker", "minId"]).unwrap_or(FIRST_BROKER);
+        let name = format!("{}-broker", self.name);
+        Pods { name, section, count: count.unwrap_or(0), first_id, is_broker: true, is_voter: false }
+    }
+
+    /// Returns the options of a set's nodes; of two with one name the later one counts.
+    fn options(&self, pods: &Pods<'_>) -> Vec<Property> {
+        let (fields, mut all) = (self.fields, Vec::new());
+        let named = if self.major.is_some_and(|major| major >= SECTIONS) { &[] } else { OPTIONS };
+        for values in [Some(self.values), pods.section].into_iter().flatten() {
+            for (name, option) in named {
+                let Some((value, node)) = fields.text(values, &[name]).zip(values.get(name)) else { continue };
+                // Large numbers begin with `_`, so that Helm does not round them.
+                let value = value.trim_start_matches('_').to_owned();
+                all.push(Property { line: node.at.line, key: (*option).to_owned(), value });
+            }
+            for name in ["configurationOverrides", "overrideConfiguration", "extraConfigYaml"] {
+                all.extend(fields.options(values, &[name]));
+            }
+            for name in ["config", "extraConfig"] {
+                all.extend(fields.options(values, &[name]));
+                let Some((text, node)) = fields.text(values, &[name]).zip(values.get(name)) else { continue };
+                let (properties, _) = properties::read(self.place.file, text);
+                // The text begins on the line after its key.
+                all.extend(properties.into_iter().map(|it| Property { line: it.line + node.at.line, ..it }));
+            }
+            let option = |variable: &Node| {
+                let name = variable.text("name")?.strip_prefix("KAFKA_CFG_")?.to_lowercase().replace('_', ".");
+                let value = variable.text("value")?.to_owned();
+                fields.take(variable, &[]);
+                Some(Property { line: variable.at.line, key: name, value })
+            };
+            let variables = ["extraEnvVars", "extraEnv"].into_iter().flat_map(|name| fields.items(values, &[name]));
+            all.extend(variables.filter_map(option));
+        }
+        all
+    }
+
+    /// Reads where the pods of a section may run, and whether their volumes persist.
+    fn constraints(&self, section: &Node) -> Constraints {
+        let fields = self.fields;
+        let mut constraints = Constraints::read(self.place.file, section, fields);
+        let at = |key: &str| Place { line: section.get(key).map_or(self.place.line, |it| it.at.line), ..self.place };
+        // Bitnami's presets apply unless `affinity` is set.
+        if section.get("affinity").is_none_or(|affinity| affinity.entries().is_empty()) {
+            if let Some(preset) =
+                section.get("nodeAffinityPreset").filter(|it| it.text("type").is_some_and(|it| !it.is_empty()))
+                && constraints.confine(
+                    at("nodeAffinityPreset"),
+                    preset.text("key").unwrap_or_default(),
+                    &listed(preset.get("values")),
+                )
+            {
+                fields.take(preset, &[]);
+            }
+            let is_apart = fields.parsed(section, &["podAntiAffinityPreset"], Some) != Some("");
+            if let Some(label) = is_apart.then(|| fields.text(section, &["topologyKey"])).flatten() {
+                constraints.spread_over(at("topologyKey"), label, None);
+            }
+        }
+        if let Some(enabled) =
+            fields.take(section, &["persistence", "enabled"]).filter(|it| it.scalar() == Some("false"))
+        {
+            fields.skip(enabled, EPHEMERAL);
+        }
+        constraints
+    }
+
+    /// Returns the sites of each set's pods, and whether brokers take their zone as `broker.rack`.
+    fn sites(&self, all: &[Pods<'_>], findings: &mut Findings) -> (Vec<Vec<Option<Site>>>, bool) {
+        let has_racks = self.fields.text(self.values, &["brokerRackAssignment"]).is_some()
+            || self.fields.flag(self.values, &["brokerRackAwareness", "enabled"]) == Some(true);
+        let sets = all.iter().map(|pods| {
+            let mut constraints = pods.section.map(|section| self.constraints(section)).unwrap_or_default();
+            if has_racks && pods.is_broker {
+                constraints.spread_over(self.place, ZONE_LABEL, None);
+            }
+            let Pods { count, is_broker, is_voter, .. } = *pods;
+            Set { name: &pods.name, place: self.place, pods: count, is_broker, is_voter, constraints, region: None }
+        });
+        (scheduling::assign(&sets.collect::<Vec<_>>(), findings), has_racks)
+    }
+
+    fn members(&self, pods: &Pods<'_>, sites: &[Option<Site>], has_racks: bool, defaults: &[Property]) -> Vec<Member> {
+        let options = [defaults, &self.options(pods)].concat();
+        let member = |(index, site): (usize, &Option<Site>)| {
+            let machine = format!("{}-{index}", pods.name);
+            let mut source = managed::node(self.place, machine, site.clone(), self.release.clone(), options.clone());
+            if has_racks && pods.is_broker {
+                source.set_rack_to_site();
+            }
+            Member { id: pods.first_id + index, is_broker: pods.is_broker, is_controller: pods.is_voter, source }
+        };
+        sites.iter().enumerate().map(member).collect()
+    }
+
+    /// Returns the cluster of Bitnami's chart in KRaft mode.
+    fn kraft(&self, findings: &mut Findings) -> Group {
+        let all = if self.has_sections() {
+            let section = self.values.get("controller");
+            let controllers = Pods {
+                name: format!("{}-controller", self.name),
+                section,
+                count: self.count(section, &["replicaCount"], 3, "controllers", findings),
+                first_id: self.fields.number(self.values, &["controller", "minId"]).unwrap_or(0),
+                is_broker: self.fields.flag(self.values, &["controller", "controllerOnly"]) != Some(true),
+                is_voter: true,
+            };
+            vec![controllers, self.brokers(findings)]
+        } else {
+            let count = self.count(Some(self.values), &["replicaCount"], 1, "nodes", findings);
+            vec![Pods { count, is_voter: true, ..self.unsectioned() }]
+        };
+        if let Some(zookeeper) = self.values.get("zookeeper").filter(|it| it.text("enabled") != Some("false")) {
+            self.fields.skip(zookeeper, "the chart starts no ZooKeeper in KRaft mode");
+        }
+        let (sites, has_racks) = self.sites(&all, findings);
+        let members = all.iter().zip(&sites).flat_map(|(pods, sites)| self.members(pods, sites, has_racks, &[]));
+        let members: Vec<Member> = members.collect();
+        self.check_brokers(&members, findings);
+        managed::kraft(members, false)
+    }
+
+    fn check_brokers(&self, members: &[Member], findings: &mut Findings) {
+        if !members.iter().any(|member| member.is_broker) {
+            findings.error(self.place, "the values start no brokers: expected a `replicaCount` above 0 for them");
+        }
+    }
+
+    /// Returns brokers with the ZooKeeper servers that the chart starts or the values name. `usual` is the chart's
+    /// default size of the ensemble, which is also its default replication factor for internal topics.
+    fn with_zookeeper(
+        &self,
+        brokers: Pods<'a>,
+        section: Option<&'a Node>,
+        usual: usize,
+        findings: &mut Findings,
+    ) -> Group {
+        let fields = self.fields;
+        let mut external = self.external_servers();
+        external.extend(listed(section.and_then(|it| fields.take(it, &["url"]))));
+        let section = section.filter(|it| fields.flag(it, &["enabled"]) != Some(false) && external.is_empty());
+        let count = match external.is_empty() {
+            true => self.count(section, &["replicaCount", "servers", "size"], usual, "ZooKeeper servers", findings),
+            false => 0,
+        };
+        let name = format!("{}-zookeeper", self.name.trim_end_matches("-kafka"));
+        let all = [brokers, Pods { name, section, count, first_id: 1, is_broker: false, is_voter: true }];
+        let (sites, has_racks) = self.sites(&all, findings);
+        let key = "offsets.topic.replication.factor".to_owned();
+        let defaults = [Property { line: self.place.line, key, value: usual.to_string() }];
+        let members = self.members(&all[0], &sites[0], has_racks, &defaults);
+        self.check_brokers(&members, findings);
+        if !external.is_empty() {
+            return Group { brokers: managed::brokers(members, &external.join(",")), ..Group::default() };
+        }
+        let mut settings = Source::new(self.place.file, self.place.line, Vec::new());
+        if let Some(section) = section {
+            for key in ["tickTime", "initLimit", "syncLimit", "minSessionTimeout", "maxSessionTimeout"] {
+                fields.text(section, &[key]).into_iter().for_each(|value| settings.set(key, value));
+            }
+            settings.zookeeper = image(section, fields).zookeeper();
+        }
+        let server = |(index, site): (usize, &Option<Site>)| Server {
+            id: index + 1,
+            machine: format!("{}-{index}", all[1].name),
+            site: site.clone(),
+        };
+        // Bitnami's chart is the one with a single server.
+        let limits = if usual == 1 { [10, 5] } else { [5, 2] };
+        managed::with_zookeeper(members, sites[1].iter().enumerate().map(server).collect(), settings, limits)
+    }
+}
+
+/// Returns the entries of a list or of a comma-separated text.
+fn listed(node: Option<&Node>) -> Vec<&str> {
+    let mut all = Vec::new();
+    node.into_iter().for_each(|node| node.scalars(&mut all));
+    all.into_iter().flat_map(|text| text.split(',')).map(str::trim).filter(|text| !text.is_empty()).collect()
+}

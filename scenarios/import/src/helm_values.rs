@@ -1,0 +1,34 @@
+//! Several files with values of one chart, put together as Helm does it.
+
+use faultline_scenario::yaml::base::merged;
+use faultline_scenario::yaml::node::{self, Node, Value};
+
+use super::Beside;
+use super::describe::Lines;
+use super::project::beside_of;
+use super::several::File;
+
+/// The values of all files, later ones before earlier ones, and below them those of the charts that lie in `charts/`. Their lines are
+/// counted as if they were one file. `None` if they hold nothing.
+pub(super) fn together(files: &[File<'_>], beside: Beside<'_>) -> Option<(Node, Lines)> {
+    let (mut lines, mut before) = (Lines::default(), 0);
+    let mut read = |name: String, text: &str| {
+        let documents = node::documents(&("\n".repeat(before) + text)).ok()?;
+        lines.0.push((name, before));
+        before += text.lines().count() + 1;
+        documents.into_iter().find(|node| !node.entries().is_empty() && node.get("apiVersion").is_none())
+    };
+    let named = files.iter().filter_map(|(name, text)| read((*name).to_owned(), text));
+    let mut values = named.reduce(|below, above| merged(below, above, ""))?;
+    if let Value::Map(entries) = &mut values.value {
+        for (key, own) in
+            entries.iter_mut().filter(|(key, _)| key.name.ends_with("kafka") || key.name.ends_with("zookeeper"))
+        {
+            let path = format!("charts/{}/values.yaml", key.name);
+            if let Some(below) = beside(&path).and_then(|text| read(beside_of(files[0].0, &path), &text)) {
+                *own = merged(below, own.clone(), "");
+            }
+        }
+    }
+    Some((values, lines))
+}

@@ -1,0 +1,339 @@
+//! An inventory of Ansible: machines, their groups, and the variables of both.
+
+use std::collections::BTreeMap;
+
+use faultline_scenario::limits::Limits;
+use faultline_scenario::yaml::node::Value as Held;
+use faultline_scenario::yaml::node::{self, Key, Node};
+use minijinja::Value;
+
+use super::setup::Origin;
+
+/// Variables by name.
+pub(super) type Variables = BTreeMap<String, Value>;
+
+/// Most machines that a pattern such as `kafka[1:3]` stands for.
+const MAX_HOSTS: usize = 256;
+
+/// A machine.
+#[derive(Clone, Debug)]
+pub(super) struct Host {
+    pub(super) name: String,
+    pub(super) file: String,
+    pub(super) line: usize,
+    pub(super) variables: Variables,
+}
+
+/// A group of machines.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Group {
+    pub(super) name: String,
+    hosts: Vec<String>,
+    children: Vec<String>,
+    pub(super) variables: Variables,
+}
+
+/// Everything that inventories say.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Inventory {
+    pub(super) hosts: Vec<Host>,
+    pub(super) groups: Vec<Group>,
+    /// Limits that were reached. The copies of an inventory share them.
+    pub(super) limits: Limits<Origin>,
+}
+
+/// Whether a text is an inventory as Ansible has them besides YAML: machines below names of groups.
+pub(super) fn is_ini(text: &str) -> bool {
+    let lines = || text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with(['#', ';']));
+    let is_group = |line: &str| section(line).is_some_and(|name| !matches!(name, "Unit" | "Service" | "Install"));
+    let has_group = lines().any(is_group);
+    // The first word names a machine; what follows it are variables.
+    let is_name =
+        |word: &str| word.chars().all(|c| c.is_alphanumeric() || matches!(c, '.' | '-' | '_' | ':' | '[' | ']'));
+    let is_host = |line: &str| !line.starts_with('[') && line.split_whitespace().next().is_some_and(is_name);
+    let is_variable = |word: &str| word.starts_with("ansible_") && word.contains('=');
+    // One whose groups are still to be filled.
+    let is_empty = || lines().count() > 1 && lines().all(is_group);
+    has_group && (lines().any(is_host) || is_empty())
+        || lines().any(|line| is_host(line) && line.split_whitespace().skip(1).any(is_variable))
+}
+
+/// The same of a file that is called like YAML. Ansible tries one form after the other.
+pub(super) fn is_ini_in_disguise(text: &str) -> bool {
+    let first = text.lines().map(str::trim).find(|line| !line.is_empty() && !line.starts_with(['#', ';']));
+    first.and_then(section).is_some() && is_ini(text)
+}
+
+fn section(line: &str) -> Option<&str> {
+    let name = line.split('#').next()?.trim().strip_prefix('[')?.strip_suffix(']')?;
+    let is_name = !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || matches!(c, '_' | '-' | ':' | '.'));
+    is_name.then_some(name)
+}
+
+/// Whether a document is an inventory: groups with `hosts`, `children` or `vars`.
+pub(super) fn is_yaml(node: &Node) -> bool {
+    let is_group = |(key, group): &(Key, Node)| {
+        let parts = group.entries();
+        key.name == "all" && !parts.is_empty()
+            || parts.iter().any(|(key, part)| key.name == "hosts" && !matches!(part.value, Held::List(_)))
+            || parts.iter().any(|(key, part)| key.name == "children" && !part.entries().is_empty())
+    };
+    let is_plain = |(_, group): &(Key, Node)| {
+        let is_part = |key: &Key| matches!(key.name.as_str(), "hosts" | "children" | "vars");
+        group.entries().iter().all(|(key, _)| is_part(key))
+    };
+    node.entries().iter().any(is_group) && node.entries().iter().all(is_plain)
+}
+
+impl Inventory {
+    /// Adds what a file says.
+    pub(super) fn add_ini(&mut self, file: &str, text: &str) {
+        let (mut group, mut part) = (String::new(), "hosts");
+        for (index, line) in text.lines().enumerate() {
+            let line = line.trim();
+            if line.is_empty() || line.starts_with(['#', ';']) {
+                continue;
+            }
+            if let Some(name) = section(line) {
+                let (name, kind) = name.split_once(':').unwrap_or((name, "hosts"));
+                (group, part) = (name.to_owned(), if kind == "vars" || kind == "children" { kind } else { "hosts" });
+                self.group(&group);
+                continue;
+            }
+            match part {
+                "children" => {
+                    let child = line.split_whitespace().next().unwrap_or_default().to_owned();
+                    self.group(&child);
+                    self.group(&group).children.push(child);
+                }
+                "vars" => {
+                    let (name, value) = line.split_once('=').unwrap_or((line, ""));
+                    self.group(&group).variables.insert(name.trim().to_owned(), literal(value.trim()));
+                }
+                _ => {
+                    let words = words(line);
+                    let Some((pattern, variables)) = words.split_first() else { continue };
+                    let variables: Variables = variables
+                        .iter()
+                        .filter_map(|word| word.split_once('='))
+                        .map(|(name, value)| (name.to_owned(), literal(value)))
+                        .collect();
+                    for name in self.expand(pattern, file, index + 1) {
+                        self.add(&name, &group, (file, index + 1), variables.clone());
+                    }
+                }
+            }
+        }
+    }
+
+    /// Adds what a document says.
+    pub(super) fn add_yaml(&mut self, file: &str, node: &Node) {
+        for (key, group) in node.entries() {
+            self.add_group(file, &key.name, group);
+        }
+    }
+
+    fn add_group(&mut self, file: &str, name: &str, node: &Node) {
+        self.group(name).variables.extend(node.get("vars").map(variables).unwrap_or_default());
+        for (key, host) in node.get("hosts").map(Node::entries).unwrap_or_default() {
+            for host_name in self.expand(&key.name, file, key.at.line) {
+                self.add(&host_name, name, (file, key.at.line), variables(host));
+            }
+        }
+        for (key, child) in node.get("children").map(Node::entries).unwrap_or_default() {
+            self.group(name).children.push(key.name.clone());
+            self.add_group(file, &key.name, child);
+        }
+    }
+
+    /// Returns the hosts that a pattern names, up to [`MAX_HOSTS`].
+    fn expand(&self, pattern: &str, file: &str, line: usize) -> Vec<String> {
+        let mut names = hosts(pattern);
+        if names.len() > MAX_HOSTS {
+            let what = format_args!("only the first {MAX_HOSTS} hosts of `{pattern}` are imported");
+            self.limits.reach(Origin::new(file, line), what);
+            names.truncate(MAX_HOSTS);
+        }
+        names
+    }
+
+    fn add(&mut self, name: &str, group: &str, (file, line): (&str, usize), variables: Variables) {
+        match self.hosts.iter_mut().find(|host| host.name == name) {
+            Some(host) => host.variables.extend(variables),
+            None => self.hosts.push(Host { name: name.to_owned(), file: file.to_owned(), line, variables }),
+        }
+        let members = &mut self.group(group).hosts;
+        if !members.iter().any(|member| member == name) {
+            members.push(name.to_owned());
+        }
+    }
+
+    /// The group of that name, a new one if need be.
+    pub(super) fn group(&mut self, name: &str) -> &mut Group {
+        let at = self.groups.iter().position(|group| group.name == name).unwrap_or_else(|| {
+            self.groups.push(Group { name: name.to_owned(), ..Group::default() });
+            self.groups.len() - 1
+        });
+        &mut self.groups[at]
+    }
+
+    /// The machines of a group and of those in it.
+    pub(super) fn members(&self, name: &str) -> Vec<&str> {
+        if name == "all" {
+            return self.hosts.iter().map(|host| host.name.as_str()).collect();
+        }
+        let (mut names, mut next) = (vec![name], 0);
+        let mut members: Vec<&str> = Vec::new();
+        while let Some(name) = names.get(next) {
+            next += 1;
+            let Some(group) = self.groups.iter().find(|group| group.name == *name) else { continue };
+            for child in &group.children {
+                if !names.contains(&child.as_str()) {
+                    names.push(child);
+                }
+            }
+            for host in &group.hosts {
+                if !members.contains(&host.as_str()) {
+                    members.push(host);
+                }
+            }
+        }
+        members
+    }
+
+    /// The variables of a machine: its groups' first, from the widest one on, then its own.
+    pub(super) fn variables(&self, host: &Host) -> Variables {
+        let mut groups: Vec<(usize, &Group)> = self
+            .groups
+            .iter()
+            .map(|group| (if group.name == "all" { usize::MAX } else { self.members(&group.name).len() }, group))
+            .filter(|(_, group)| group.name == "all" || self.members(&group.name).contains(&host.name.as_str()))
+            .collect();
+        groups.sort_by_key(|(size, _)| std::cmp::Reverse(*size));
+        let mut all = Variables::new();
+        for (_, group) in groups {
+            all.extend(group.variables.clone());
+        }
+        all.extend(host.variables.clone());
+        all
+    }
+}
+
+/// The machines that a pattern names: `kafka[1:3].example.com`. A longer range ends one host past the limit.
+fn hosts(pattern: &str) -> Vec<String> {
+    let range = || {
+        let (before, rest) = pattern.split_once('[')?;
+        let (range, after) = rest.split_once(']')?;
+        let (first, last) = range.split_once(':')?;
+        let width = first.len();
+        let number = |text: &str| text.parse::<usize>().ok();
+        let numbered = |first: usize, last: usize| {
+            (first..=last).take(MAX_HOSTS + 1).map(|number| format!("{before}{number:0width$}{after}")).collect()
+        };
+        let letter = |text: &str| text.chars().next().filter(|c| c.is_ascii_alphabetic() && text.len() == 1);
+        match (number(first), number(last), letter(first), letter(last)) {
+            (Some(first), Some(last), ..) => Some(numbered(first, last)),
+            (.., Some(first), Some(last)) => Some((first..=last).map(|c| format!("{before}{c}{after}")).collect()),
+            _ => None,
+        }
+    };
+    range().unwrap_or_else(|| vec![pattern.to_owned()])
+}
+
+/// The words of a line, of which quotation marks hold several together.
+fn words(line: &str) -> Vec<String> {
+    let (mut words, mut word, mut quote) = (Vec::new(), String::new(), None);
+    for c in line.chars() {
+        match quote {
+            Some(mark) if c == mark => quote = None,
+            None if c == '"' || c == '\'' => quote = Some(c),
+            None if c == '#' && word.is_empty() => break,
+            None if c.is_whitespace() => words.extend((!word.is_empty()).then(|| std::mem::take(&mut word))),
+            _ => word.push(c),
+        }
+    }
+    words.extend((!word.is_empty()).then_some(word));
+    words
+}
+
+/// A value as Python writes it.
+fn literal(text: &str) -> Value {
+    let quoted = |mark: char| text.strip_prefix(mark)?.strip_suffix(mark);
+    if let Some(text) = quoted('"').or_else(|| quoted('\'')) {
+        return Value::from(text);
+    }
+    match node::documents(text) {
+        Ok(documents) if text.starts_with(['[', '{']) => documents.first().map(value).unwrap_or_default(),
+        _ => plain(text),
+    }
+}
+
+/// Variables as YAML has them.
+pub(super) fn variables(node: &Node) -> Variables {
+    // Plays of old have them as a list of maps.
+    let entries = node.entries().iter().chain(node.items().iter().flat_map(Node::entries));
+    entries.map(|(key, node)| (key.name.clone(), value(node))).collect()
+}
+
+pub(super) fn value(node: &Node) -> Value {
+    match &node.value {
+        Held::Scalar(text) => plain(text),
+        Held::List(nodes) => nodes.iter().map(value).collect(),
+        Held::Map(entries) => Value::from_pairs(entries.iter().map(|(key, node)| (key.name.clone(), value(node)))),
+    }
+}
+
+/// A single value, as a number or a truth if it is one.
+pub(super) fn plain(text: &str) -> Value {
+    match text {
+        "true" | "True" | "yes" => Value::from(true),
+        "false" | "False" | "no" => Value::from(false),
+        _ => match text.parse::<i64>() {
+            Ok(number) if number.to_string() == text => Value::from(number),
+            _ => Value::from(text),
+        },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const INI: &str = "\
+bastion ansible_user=me
+[zoo]
+zk[1:2].example.com
+
+[kafka:children]
+east
+west
+[east]
+k1 broker_id=1 note='two words' # first
+[west]
+k2 broker_id=2
+[kafka:vars]
+port=9092
+[west:vars]
+port = 9093
+";
+
+    #[test]
+    fn machines_have_their_groups_and_variables() {
+        let mut ini = Inventory::default();
+        ini.add_ini("hosts", INI);
+        let yaml = "all:\n  hosts: {bastion: }\n  children:\n    zoo: {hosts: {'zk[1:2].example.com': }}\n    kafka:\n      vars: \
+                    {port: 9092}\n      children:\n        east: {hosts: {k1: {broker_id: 1, note: two words}}}\n        west: \
+                    {hosts: {k2: {broker_id: 2}}, vars: {port: 9093}}\n";
+        let mut same = Inventory::default();
+        let node = &node::documents(yaml).unwrap()[0];
+        assert!(is_ini(INI) && is_yaml(node) && !is_ini("broker.id=1\n{% if ansible_x == 1 %}\nlog.dirs=/a\n"));
+        same.add_yaml("hosts.yml", node);
+        for inventory in [ini, same] {
+            assert_eq!(inventory.members("zoo"), ["zk1.example.com", "zk2.example.com"]);
+            assert_eq!(inventory.members("kafka"), ["k1", "k2"]);
+            let of = |name: &str| inventory.variables(inventory.hosts.iter().find(|host| host.name == name).unwrap());
+            assert_eq!((&of("k1")["port"], &of("k1")["note"]), (&Value::from(9092), &Value::from("two words")));
+            assert_eq!((&of("k2")["port"], &of("k2")["broker_id"]), (&Value::from(9093), &Value::from(2)));
+        }
+    }
+}

@@ -1,0 +1,199 @@
+//! A cluster in KRaft mode: files with `process.roles`.
+
+use faultline_scenario::cluster::{Broker, Cluster, Controller, FIXED, Kafka, Quorum, ZooKeeper};
+use faultline_types::defect::Defects;
+use faultline_types::id::{BrokerId, HostId};
+use faultline_types::kafka::inter_broker_protocol::ProtocolVersion;
+use faultline_types::kafka::kraft::config::QuorumConfig;
+use faultline_types::kafka::kraft::rules::KraftRelease;
+use faultline_types::kafka::release::KafkaRelease;
+
+use super::brokers::{BrokerFile, Id};
+use super::kraft_options::Options;
+use super::source::{Source, is_open};
+use super::voters::Voters;
+use super::zoo_cfg::ZooCfg;
+use super::{Answers, AnyKafka, Findings, ImportError, ImportedCluster, Version, kraft_options, machines, place};
+
+const ROLES: &str = "process.roles";
+const MIN_ISR: &str = "min.insync.replicas";
+const MIGRATION: &str = "zookeeper.metadata.migration.enable";
+/// The first release with this mode.
+const FIRST: &str = "2.8.0";
+/// Options that are read here, or make no difference to the model.
+const READ_APART: &[&str] =
+    &["controller.quorum.voters", "controller.quorum.bootstrap.servers", "controller.listener.names"];
+
+/// Whether a file is one of KRaft mode.
+pub(super) fn is_kraft(source: &Source) -> bool {
+    source.option(ROLES).is_some()
+}
+
+/// The same files as a release reads them that has no KRaft mode yet: it ignores the options of that.
+pub(super) fn before_kraft(mut sources: Vec<Source>, answers: &Answers, findings: &mut Findings) -> Vec<Source> {
+    for source in &mut sources {
+        let named = source.release.as_ref().map(|named| named.release);
+        let release = answers.kafka.map_or(named, Version::release).and_then(AnyKafka::with_zookeeper);
+        let Some(release) = release.filter(|release| !release.has(FIRST)) else { continue };
+        if !is_kraft(source) || source.option("zookeeper.connect").is_none() {
+            continue;
+        }
+        let text = format!("Kafka {release} has no KRaft mode and ignores `{ROLES}`: the cluster has ZooKeeper");
+        findings.assume(source.place(ROLES), text);
+        source
+            .properties
+            .retain(|property| !reads(&property.key) && ![ROLES, "node.id"].contains(&property.key.as_str()));
+    }
+    sources
+}
+
+/// Whether an option is one of KRaft mode alone.
+pub(super) fn reads(key: &str) -> bool {
+    READ_APART.contains(&key) || QuorumConfig::table().iter().any(|option| option.name == key)
+}
+
+/// Whether the node is a broker, and whether it is a controller.
+pub(super) fn roles(source: &Source) -> (bool, bool) {
+    // Where a deployment fills them in, nodes are mostly alike.
+    let Some(roles) = source.value(ROLES) else { return (true, true) };
+    let has = |role: &str| roles.split(',').any(|word| word.trim() == role);
+    (has("broker"), has("controller"))
+}
+
+/// Makes a cluster of the files of its nodes.
+///
+/// # Errors
+/// Everything that is wrong with the files.
+pub(super) fn import(
+    sources: Vec<Source>,
+    ensemble: &[Source],
+    answers: &Answers,
+    mut findings: Findings,
+) -> Result<ImportedCluster, Vec<ImportError>> {
+    let findings_of = &mut findings;
+    let migrates = |source: &&Source| source.value(MIGRATION).is_some_and(|value| value.eq_ignore_ascii_case("true"));
+    if let Some(source) = sources.iter().find(migrates).filter(|_| !sources.iter().all(is_kraft)) {
+        let message = "migration from ZooKeeper to KRaft is not simulated; name only the ZooKeeper-mode brokers and \
+                       zoo.cfg, or only the KRaft nodes";
+        findings_of.error(source.place(MIGRATION), message);
+        return Err(findings.errors);
+    }
+    sources.iter().for_each(|source| check(source, findings_of));
+    if let Some(source) = ensemble.first() {
+        findings_of.assume(source.place(""), "the cluster is in KRaft mode; skipping this ZooKeeper server");
+    }
+    let release = release(&sources, answers, findings_of);
+    let of_release = release.and_then(|release| KafkaRelease::parse(&release.to_string()).ok());
+    let defaults = of_release.map_or(Version::Fixed, Version::Release);
+    // Before 3.9 there is no such option, and all controllers vote for good.
+    let can_change = release.is_none_or(KraftRelease::changes_voters) && Voters::can_change(&sources);
+    let read = |source| BrokerFile::read(source, Some(defaults), findings_of);
+    let mut nodes: Vec<BrokerFile> = sources.into_iter().map(read).collect();
+    let rules = release.unwrap_or_else(KraftRelease::newest);
+    nodes.iter_mut().for_each(|node| kraft_options::use_defaults(node, rules));
+    let Options { of_brokers: config, of_controllers, misplaced } = kraft_options::read(&nodes, rules, &mut findings);
+    if let Some(node) = nodes.first().filter(|_| release.is_none() && misplaced.iter().any(|it| it.option == MIN_ISR)) {
+        let text =
+            format!("Kafka 4.1 or later, where the controllers decide `{MIN_ISR}` (change with --kafka-version)");
+        findings.assume(node.source.place(MIN_ISR), text);
+    }
+    let voters = Voters::read(&mut nodes, &mut findings);
+    let (brokers, alone): (Vec<_>, Vec<_>) = nodes.into_iter().partition(|node| roles(&node.source).0);
+    if brokers.is_empty() {
+        let place = alone.first().map(|node| node.source.place(ROLES));
+        let place = place.unwrap_or(super::Place { file: "", line: 1 });
+        findings.error(place, "no file is a broker's: name those with `process.roles=broker` too");
+        return Err(findings.errors);
+    }
+    let mut zoo = ZooCfg::of_controllers(voters.listed());
+    let files = super::multiply(brokers, &zoo, answers.brokers, &mut findings);
+    let taken: Vec<i32> = alone.iter().filter_map(given).chain(voters.listed().iter().map(|v| v.id as i32)).collect();
+    let files = super::number(files, &taken, &mut findings);
+    zoo.servers = voters.controllers(&files, &alone, &mut findings);
+    let bootstrap = voters.bootstrap(&zoo.servers);
+    let bootstrap = bootstrap.map(|nodes| nodes.into_iter().map(BrokerId).collect());
+    // The two halves of a node that is both run on one machine, whatever its listeners are called.
+    let names = machines::of_brokers(&files, &zoo, &mut Findings::default());
+    for server in &mut zoo.servers {
+        let broker = files.iter().position(|file| i64::from(file.config.broker_id) == server.id as i64);
+        if let Some(name) = broker.and_then(|broker| names.get(broker)) {
+            server.host.clone_from(name);
+        }
+    }
+    let placed = place::place(&files, &zoo, answers, &mut findings);
+    let at = |id: i32| files.iter().position(|file| file.config.broker_id == id).map(|index| placed.brokers[index]);
+    let controller = |(server, host): (&super::zoo_cfg::Server, &HostId)| {
+        let id = server.id as i32;
+        Controller { id: BrokerId(id), host: at(id).unwrap_or(*host) }
+    };
+    let mut controllers: Vec<Controller> = zoo.servers.iter().zip(&placed.servers).map(controller).collect();
+    controllers.sort_by_key(|controller| controller.id);
+    // Who is not to vote yet is formatted otherwise, which no file tells.
+    let initial = can_change.then(|| controllers.iter().map(|controller| controller.id).collect());
+    let broker = |(file, host): (&BrokerFile, &HostId)| {
+        // Brokers of this mode agree by the version of their metadata.
+        let config = faultline_types::kafka::config::BrokerConfig {
+            inter_broker_protocol_version: None::<ProtocolVersion>,
+            ..file.config.clone()
+        };
+        Broker { id: BrokerId(config.broker_id), host: *host, zookeeper_connect: Vec::new(), config }
+    };
+    let mut kafka = Kafka {
+        version: release.map_or_else(|| FIXED.to_owned(), |release| release.to_string()),
+        defects: release.map_or(Defects::NONE, KraftRelease::defects),
+        brokers: files.iter().zip(&placed.brokers).map(broker).collect(),
+        quorum: Some(Quorum { config, broker_config: None, misplaced, initial, bootstrap, controllers }),
+    };
+    if let Some(options) = &of_controllers {
+        kafka.configure_controllers(options);
+    }
+    super::check_replication(&files, answers, &mut findings);
+    let cluster = Cluster { zookeeper: ZooKeeper::none(), kafka };
+    findings.finish(placed.topology, cluster, answers)
+}
+
+/// The id that a node's file gives it.
+fn given(node: &BrokerFile) -> Option<i32> {
+    if let Id::Given(id) = node.id { Some(id) } else { None }
+}
+
+/// What Kafka refuses of the options that say who a node is.
+fn check(source: &Source, findings: &mut Findings) {
+    let Some(property) = source.option(ROLES) else {
+        return findings.error(source.place(ROLES), "`process.roles` is missing, while other nodes have it");
+    };
+    let place = source.place(ROLES);
+    if is_open(&property.value) {
+        findings.assume(place, "`process.roles` is a placeholder; the node is both broker and controller");
+    } else if let Some(word) =
+        property.value.split(',').map(str::trim).find(|word| !matches!(*word, "broker" | "controller"))
+    {
+        findings.invalid(place, ROLES, word, "broker, controller, or both with a comma between them");
+    }
+    if source.option("node.id").or(source.option("broker.id")).is_none() {
+        findings.error(source.place("node.id"), "`node.id` is missing: in KRaft mode nobody else numbers the nodes");
+    }
+}
+
+/// The release that runs; none for one with all known defects repaired.
+fn release(sources: &[Source], answers: &Answers, findings: &mut Findings) -> Option<KraftRelease> {
+    let first = sources.first()?;
+    if let Some(version) = answers.kafka {
+        let release = version.release()?;
+        if release.in_kraft().is_none() {
+            let message = format!("KRaft mode is known of releases from 3.6 on, and Kafka {release} is to run");
+            findings.error(first.place(ROLES), message);
+        }
+        return release.in_kraft();
+    }
+    let named = sources.iter().find_map(|source| source.release.as_ref())?;
+    let Some(release) = named.release.in_kraft() else {
+        let (release, oldest) = (named.release, KraftRelease::oldest());
+        let text =
+            format!("Kafka {oldest} with its known bugs; the files name {release}, whose KRaft mode is not simulated");
+        findings.assume(first.place(""), text);
+        return Some(oldest);
+    };
+    findings.assume(first.place(""), named.remark(release));
+    Some(release)
+}

@@ -1,0 +1,147 @@
+//! Options of a KRaft cluster, each taken from the files of the nodes that read it.
+
+use faultline_scenario::node_options::{Misplaced, NodeOptions};
+use faultline_types::kafka::config::BrokerConfig;
+use faultline_types::kafka::kraft::config::QuorumConfig;
+use faultline_types::kafka::kraft::readers::Reader;
+use faultline_types::kafka::kraft::rules::KraftRelease;
+use faultline_types::options::OptionError;
+
+use super::brokers::BrokerFile;
+use super::kraft::roles;
+use super::source::is_open_number;
+use super::{Findings, accepted};
+
+/// Defaults of new topics, which brokers and controllers apply to different requests.
+const TOPIC_DEFAULTS: [&str; 2] = ["default.replication.factor", "num.partitions"];
+
+/// A node's file, and its options of both tables.
+struct Node<'a> {
+    file: &'a BrokerFile,
+    options: NodeOptions,
+}
+
+impl<'a> Node<'a> {
+    fn read(file: &'a BrokerFile, findings: &mut Findings) -> Self {
+        let mut quorum = QuorumConfig::default();
+        for option in QuorumConfig::table() {
+            let Some(value) = file.source.value(option.name) else { continue };
+            let place = file.source.place(option.name);
+            match accepted::set(place, (option.name, value), |value| quorum.set(option.name, value), findings) {
+                Err(OptionError::Invalid { .. }) if is_open_number(value) => findings.filled_in(place, option.name),
+                result => findings.applied(place, result, (option.name, value), []),
+            }
+        }
+        Self { file, options: NodeOptions { broker: file.config.clone(), quorum } }
+    }
+}
+
+/// Gives the options that a node's file leaves out the defaults of the release.
+pub(super) fn use_defaults(node: &mut BrokerFile, release: KraftRelease) {
+    for ((option, value), (_, older)) in release.broker().values().into_iter().zip(BrokerConfig::default().values()) {
+        if value != older && node.source.option(option).is_none() {
+            node.config.set(option, &value).expect("a default is valid");
+        }
+    }
+}
+
+/// The options of a cluster, apart from those in each broker's own table.
+pub(super) struct Options {
+    /// The brokers' KRaft options.
+    pub(super) of_brokers: QuorumConfig,
+    /// The controllers' configuration, if one of their files is given.
+    pub(super) of_controllers: Option<NodeOptions>,
+    pub(super) misplaced: Vec<Misplaced>,
+}
+
+/// Reads the options of all nodes, and reports those that are set on nodes that do not read them.
+pub(super) fn read(files: &[BrokerFile], release: KraftRelease, findings: &mut Findings) -> Options {
+    let nodes: Vec<Node<'_>> = files.iter().map(|file| Node::read(file, findings)).collect();
+    let brokers: Vec<_> = nodes.iter().filter(|node| roles(&node.file.source).0).collect();
+    let controllers: Vec<_> = nodes.iter().filter(|node| roles(&node.file.source).1).collect();
+    let defaults = NodeOptions { broker: release.broker(), quorum: QuorumConfig::default() };
+    // Brokers may differ in their other options.
+    let is_kraft_only = |option: &str| QuorumConfig::table().iter().any(|it| it.name == option);
+    let of_brokers = merged(&brokers, &defaults, findings, |option| {
+        is_kraft_only(option) && (controllers.is_empty() || release.reader(option) != Reader::Controllers)
+    });
+    let of_controllers = merged(&controllers, &defaults, findings, |option| match release.reader(option) {
+        Reader::Controllers => true,
+        Reader::EveryNode => is_kraft_only(option),
+        Reader::Brokers | Reader::Nobody => false,
+    });
+    if controllers.is_empty() {
+        assume_controllers_alike(&brokers, &defaults, release, findings);
+        return Options { of_brokers: of_brokers.quorum, of_controllers: None, misplaced: Vec::new() };
+    }
+    let mut all = Vec::new();
+    for (each, is_broker, other) in [(&brokers, true, &of_controllers), (&controllers, false, &of_brokers)] {
+        for Node { file, options } in each.iter().filter(|node| roles(&node.file.source) == (is_broker, !is_broker)) {
+            for misplaced in Misplaced::find(release, is_broker, [options, &defaults, other]) {
+                findings.assume(file.source.place(&misplaced.option), misplaced.to_string());
+                all.push(misplaced);
+            }
+        }
+    }
+    report_topic_defaults(files, [&of_brokers, &of_controllers], findings);
+    Options { of_brokers: of_brokers.quorum, of_controllers: Some(of_controllers), misplaced: Misplaced::one_each(all) }
+}
+
+/// Returns one configuration for several nodes: of each option, the value of the first file that sets it. Reports the options
+/// in which the files differ although the model has one value for all of these nodes (`is_shared`).
+fn merged(
+    nodes: &[&Node<'_>],
+    defaults: &NodeOptions,
+    findings: &mut Findings,
+    is_shared: impl Fn(&str) -> bool,
+) -> NodeOptions {
+    let mut all = defaults.clone();
+    let values: Vec<_> = nodes.iter().map(|node| node.options.values()).collect();
+    for (index, (option, _)) in defaults.values().into_iter().enumerate() {
+        let Some(first) = nodes.iter().position(|node| node.file.source.option(option).is_some()) else { continue };
+        let value = &values[first][index].1;
+        all.set(option, value).expect("a value that one node has is valid for another");
+        if is_shared(option) && values.iter().any(|other| other[index].1 != *value) {
+            let text = format!("nodes differ in `{option}`; using {value} for all of them");
+            findings.assume(nodes[first].file.source.place(option), text);
+        }
+    }
+    all
+}
+
+/// Reports the controller options in the brokers' files where no controller's file is given.
+fn assume_controllers_alike(
+    brokers: &[&Node<'_>],
+    defaults: &NodeOptions,
+    release: KraftRelease,
+    findings: &mut Findings,
+) {
+    for Node { file, options } in brokers {
+        for Misplaced { option, value, .. } in Misplaced::find(release, true, [options, defaults, defaults]) {
+            let text = format!(
+                "the controllers have `{option}={value}` too. Only their value counts, and none of their files is given"
+            );
+            findings.assume(file.source.place(&option), text);
+        }
+    }
+}
+
+/// Reports topic defaults that differ between the kinds of node: which one applies depends on how a topic is created.
+fn report_topic_defaults(
+    files: &[BrokerFile],
+    [of_brokers, of_controllers]: [&NodeOptions; 2],
+    findings: &mut Findings,
+) {
+    for option in TOPIC_DEFAULTS {
+        let values = of_brokers.get(option).zip(of_controllers.get(option));
+        let Some((ours, theirs)) = values.filter(|(ours, theirs)| ours != theirs) else { continue };
+        let Some(node) = files.iter().find(|node| node.source.option(option).is_some()) else {
+            continue;
+        };
+        let text = format!(
+            "topics have the brokers' `{option}`, {ours}, as auto-created topics do. A topic that `kafka-topics.sh` creates \
+             without that setting gets the controllers' value, {theirs}"
+        );
+        findings.assume(node.source.place(option), text);
+    }
+}

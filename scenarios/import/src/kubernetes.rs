@@ -1,0 +1,169 @@
+//! Kubernetes manifests: the containers of stateful sets and deployments, and the config maps that configure them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_scenario::yaml::node::Node;
+
+use super::compose::words;
+use super::config_maps::{ConfigMaps, items};
+use super::container::{Container, Replicas, settle, sources};
+use super::describe::Document;
+use super::fields::Fields;
+use super::images::Image;
+use super::project::beside_of;
+use super::scheduling::Constraints;
+use super::several::File;
+use super::source::Source;
+use super::variables::{self, Variables};
+use super::{Beside, Findings, Kind, Place, command, resources};
+
+/// How long a text may become by the variables that it refers to, and the name of one be.
+const MAX_LENGTH: usize = 100_000;
+const MAX_NAME: usize = 256;
+
+/// Fields of a pod that decide where it runs.
+const SCHEDULING: [&str; 4] = ["affinity", "nodeName", "nodeSelector", "topologySpreadConstraints"];
+
+/// Whether a YAML document runs containers.
+pub(super) fn is_workload(document: &Node) -> bool {
+    document.text("kind").is_some_and(|kind| {
+        matches!(kind, "StatefulSet" | "Deployment" | "DaemonSet" | "ReplicaSet" | "ReplicationController" | "Pod")
+    }) && document.text("apiVersion").is_some()
+}
+
+/// The brokers and the ZooKeeper servers among the containers of all documents.
+pub(super) fn read(
+    documents: &[Document<'_>],
+    own: &[File<'_>],
+    beside: Beside<'_>,
+    findings: &mut Findings,
+) -> (Vec<Source>, Vec<Source>) {
+    let mut maps = ConfigMaps::new(documents, beside);
+    let workloads = || documents.iter().filter(|document| is_workload(&document.node));
+    workloads().for_each(|document| maps.look_for(pod_of(&document.node), document.file, beside, findings));
+    let (mut containers, mut pods, fields) = (Vec::new(), Vec::new(), Fields::of_values());
+    for document in workloads() {
+        let node = &document.node;
+        let name = node.get("metadata").and_then(|metadata| metadata.text("name")).unwrap_or("kafka");
+        let Some(spec) = node.get("spec") else { continue };
+        let count = spec.text("replicas").and_then(|count| count.parse().ok()).unwrap_or(1);
+        let is_ordered = node.text("kind") == Some("StatefulSet");
+        let replicas = if is_ordered { Replicas::Ordinals(count) } else { Replicas::FromOne(count) };
+        let pod = pod_of(node);
+        for container in items(pod, "containers") {
+            let mut environment = environment(container, &maps);
+            let command = [words(container, "command"), words(container, "args")].join(" ");
+            let mut command = referred(&command, &variables::of(&environment));
+            let prepared = maps.scripts(pod, &mut command);
+            command::assign(&mut environment, &command, container.at.line);
+            let mut container = Container {
+                file: document.file.to_owned(),
+                line: container.at.line,
+                name: name.to_owned(),
+                image: Image::new(container.text("image").unwrap_or_default().to_owned()),
+                environment,
+                replaces_entry: container.get("command").is_some(),
+                command,
+                prepared,
+                mounted: maps.mounted(pod, findings),
+                missing: maps.missing(pod).map(str::to_owned),
+                replicas,
+                // A daemon set has as many pods as there are nodes for it.
+                is_counted: node.text("kind") != Some("DaemonSet"),
+                on_host: false,
+                constraints: Constraints::read(document.file, pod, &fields),
+                region: None,
+            };
+            container.forget_what_is_written_anew();
+            container.read_variables(findings);
+            containers.push(container);
+            pods.push((pod, resources::namespace(node)));
+        }
+    }
+    let made = if own.is_empty() { made_by_hand(&containers, beside, findings) } else { Vec::new() };
+    let made: Vec<File<'_>> = made.iter().map(|(file, text)| (file.as_str(), text.as_str())).collect();
+    settle(&mut containers, if own.is_empty() { &made } else { own }, findings);
+    let of_brokers = containers.iter().zip(&pods).filter(|(container, _)| container.is_broker());
+    let namespaces: BTreeSet<&str> =
+        of_brokers.map(|(_, (_, namespace))| *namespace).filter(|it| !it.is_empty()).collect();
+    for (container, (pod, namespace)) in containers.iter_mut().zip(pods) {
+        if namespaces.len() > 1 {
+            container.region = Some(if namespace.is_empty() { "default" } else { namespace }.to_owned());
+        }
+        let scheduling = pod.entries().iter().filter(|(key, _)| SCHEDULING.contains(&key.name.as_str()));
+        for (key, node) in scheduling.filter(|_| container.is_broker() || container.is_zookeeper()) {
+            let place = Place { file: &container.file, line: key.at.line };
+            fields.report_field(place, &key.name, node, &key.name, findings);
+        }
+    }
+    sources(&containers, &BTreeMap::new(), findings)
+}
+
+/// The files of which config maps were made that stand in no manifest, such as `config/server.properties`.
+fn made_by_hand(containers: &[Container], beside: Beside<'_>, findings: &mut Findings) -> Vec<(String, String)> {
+    let mut made = Vec::new();
+    for (of, names) in
+        [(Kind::Broker, &["server.properties"][..]), (Kind::Ensemble, &["zoo.cfg", "zookeeper.properties"])]
+    {
+        let mut open = containers.iter().filter(|container| container.is_open(of));
+        let named = open.find_map(|container| Some((container, container.missing.as_ref()?)));
+        let Some((container, map)) = named else { continue };
+        let folders = [String::new(), "config/".to_owned(), "conf/".to_owned(), format!("{map}/")];
+        let mut paths = folders.iter().flat_map(|folder| names.iter().map(move |name| format!("{folder}{name}")));
+        let Some((path, text)) = paths.find_map(|path| beside(&path).map(|text| (path, text))) else { continue };
+        let place = Place { file: &container.file, line: container.line };
+        findings.assume(place, format!("the config map `{map}` is made of `{path}` beside it"));
+        made.push((beside_of(&container.file, &path), text));
+    }
+    made
+}
+
+/// What a workload says of its pods; it may be one itself.
+fn pod_of(workload: &Node) -> &Node {
+    let spec = workload.get("spec").unwrap_or(workload);
+    spec.get("template").and_then(|template| template.get("spec")).unwrap_or(spec)
+}
+
+/// The variables of `env`, and before them those of `envFrom`. What Kubernetes fills in is a placeholder.
+fn environment(container: &Node, maps: &ConfigMaps) -> Vec<(String, String, usize)> {
+    let mut variables: Vec<(String, String, usize)> = Vec::new();
+    for from in items(container, "envFrom") {
+        let name = from.get("configMapRef").and_then(|map| map.text("name"));
+        let entries = name.map_or(&[][..], |name| maps.entries(name));
+        variables.extend(entries.iter().map(|entry| (entry.key.clone(), entry.text.clone(), from.at.line)));
+    }
+    let mut known = variables::of(&variables);
+    for variable in items(container, "env") {
+        let Some(name) = variable.text("name") else { continue };
+        let of_map = || {
+            let key = variable.get("valueFrom")?.get("configMapKeyRef")?;
+            maps.text(key.text("name")?, key.text("key")?)
+        };
+        let value = variable.text("value").map(|value| referred(value, &known));
+        let value = value.or_else(|| of_map().map(str::to_owned)).unwrap_or_else(|| format!("${{{name}}}"));
+        known.insert(name.to_owned(), value.clone());
+        variables.retain(|(other, ..)| other != name);
+        variables.push((name.to_owned(), value, variable.at.line));
+    }
+    variables
+}
+
+/// The text with its references to variables, `$(NAME)`, as Kubernetes fills them in. Those that nobody sets stay.
+fn referred(text: &str, variables: &Variables) -> String {
+    let (mut filled, mut rest) = (String::new(), text);
+    while let Some((before, after)) = rest.split_once("$(") {
+        let end = after.bytes().take(MAX_NAME).position(|byte| byte == b')');
+        let value = end.and_then(|end| variables.get(&after[..end]));
+        match (end, value.filter(|value| filled.len() + value.len() <= MAX_LENGTH)) {
+            (Some(end), Some(value)) => {
+                filled.extend([before, value]);
+                rest = &after[end + 1..];
+            }
+            _ => {
+                filled.extend([before, "$("]);
+                rest = after;
+            }
+        }
+    }
+    filled + rest
+}

@@ -1,0 +1,283 @@
+//! `connect-mirror-maker.properties`: clusters by their aliases, and what is copied from which into which.
+//!
+//! The brokers of a cluster are those whose files name one of its `bootstrap.servers`, with all that use the same ZooKeeper. Of a cluster
+//! without files no more is known than where it is reached.
+
+mod options;
+
+use faultline_scenario::mirror::{LagBound, Mirror};
+use faultline_scenario::scenario::Scenario;
+use faultline_scenario::topology::{Clock, Disk, Host, SiteId};
+use faultline_types::id::{ClusterId, HostId};
+use faultline_types::time::Span;
+
+use self::options::{File, Flow};
+use super::Findings;
+use super::copies::{is_reached, shares_port};
+use super::separate::Group;
+use super::source::Source;
+
+/// Between clusters, where nothing is said: as between the sites of one.
+pub(super) const BETWEEN: Span = Span::from_ms(15);
+/// Brokers behind a single name, which then is that of a load balancer.
+const UNKNOWN_BROKERS: usize = 3;
+
+/// A cluster as the file names it.
+#[derive(Debug)]
+struct Named {
+    alias: String,
+    /// The alias as a scenario can say it.
+    name: String,
+    /// `host:port`.
+    bootstrap: Vec<String>,
+    /// Its number among all clusters.
+    part: usize,
+}
+
+/// What the file says, and which clusters it means.
+#[derive(Debug)]
+pub(super) struct Flows {
+    source: Source,
+    clusters: Vec<Named>,
+    /// Whether the user has named the file: then it is an error if nothing can be copied.
+    is_told: bool,
+}
+
+/// Whether a file names a broker of these clusters.
+pub(super) fn names_any(source: &Source, own: &[(String, Group)]) -> bool {
+    let clusters = clusters(source, &mut Findings::default());
+    let is_named = |(name, group): &(String, Group)| {
+        clusters.iter().any(|cluster| {
+            cluster.name == *name || cluster.bootstrap.is_empty() || is_reached(group, &cluster.bootstrap)
+        })
+    };
+    clusters.is_empty() || own.iter().any(is_named)
+}
+
+/// Finds the clusters that a file names among `own`, and puts them behind `parts`, in its order and by its names.
+pub(super) fn placed(
+    source: Source,
+    is_told: bool,
+    parts: &mut Vec<(String, Group)>,
+    own: &mut Vec<(String, Group)>,
+    findings: &mut Findings,
+) -> Flows {
+    let mut clusters = clusters(&source, findings);
+    let aliases: Vec<String> = clusters.iter().map(|cluster| cluster.alias.clone()).collect();
+    let mut found: Vec<Option<Group>> = Vec::new();
+    for cluster in &mut clusters {
+        let is_it = |(name, group): &(String, Group)| *name == cluster.name || is_reached(group, &cluster.bootstrap);
+        if let Some(part) = parts.iter().position(is_it) {
+            cluster.part = part;
+            found.push(None);
+            continue;
+        }
+        let is_there =
+            |group: &Option<Group>| group.as_ref().is_some_and(|group| is_reached(group, &cluster.bootstrap));
+        if let Some(same) = found.iter().position(is_there) {
+            let key = format!("{}.bootstrap.servers", cluster.alias);
+            let message = format!("`{key}` leads to the same cluster as that of {}", aliases[same]);
+            findings.error(source.place(&key), message);
+            found.push(None);
+            continue;
+        }
+        let (mine, others): (Vec<_>, Vec<_>) =
+            own.drain(..).partition(|(_, group)| is_reached(group, &cluster.bootstrap));
+        *own = others;
+        let join = |mut all: Group, (_, one): (String, Group)| {
+            all.brokers.extend(one.brokers);
+            all.ensemble.extend(one.ensemble);
+            all
+        };
+        found.push(Some(mine.into_iter().fold(Group::default(), join)));
+    }
+    let is_open = |group: &Option<Group>| group.as_ref().is_some_and(|group| group.brokers.is_empty());
+    // On one machine under several names, ports tell clusters apart.
+    if own.len() > 1 && found.iter().filter(|group| is_open(group)).count() == own.len() {
+        for (cluster, found) in clusters.iter().zip(&mut found).filter(|(_, group)| is_open(group)) {
+            let there = |(_, group): &(String, Group)| shares_port(group, &cluster.bootstrap);
+            if let (Some(at), 1) = (own.iter().position(there), own.iter().filter(|one| there(one)).count()) {
+                let key = format!("{}.bootstrap.servers", cluster.alias);
+                findings.assume(source.place(&key), format!("cluster {} is the one with that port", cluster.alias));
+                *found = Some(own.remove(at).1);
+            }
+        }
+    }
+    if let ([_], 1) = (&own[..], found.iter().filter(|group| is_open(group)).count())
+        && let Some(index) = found.iter().position(is_open)
+        && let Some((_, group)) = own.pop()
+    {
+        let text = format!(
+            "cluster {} is the only unmatched cluster, although no host name confirms it",
+            clusters[index].alias
+        );
+        findings.assume(source.place(&format!("{}.bootstrap.servers", clusters[index].alias)), text);
+        found[index] = Some(group);
+    }
+    for (cluster, group) in clusters.iter_mut().zip(found) {
+        let Some(mut group) = group else { continue };
+        if group.brokers.is_empty() {
+            group.brokers = unknown(&source, cluster, findings);
+        }
+        cluster.part = parts.len();
+        parts.push((cluster.name.clone(), group));
+    }
+    Flows { source, clusters, is_told }
+}
+
+/// `clusters`, each with its `bootstrap.servers`.
+fn clusters(source: &Source, findings: &mut Findings) -> Vec<Named> {
+    let Some(list) = source.value("clusters") else {
+        findings.error(source.place("clusters"), "`clusters` is missing: expected names, such as `clusters = A, B`");
+        return Vec::new();
+    };
+    let words = |text: &str| -> Vec<String> {
+        text.split([',', ' ', '\t']).filter(|word| !word.is_empty()).map(str::to_owned).collect()
+    };
+    let mut clusters = Vec::new();
+    for alias in words(list) {
+        let key = format!("{alias}.bootstrap.servers");
+        let Some(property) = source.option(&key).filter(|property| !property.value.trim().is_empty()) else {
+            findings.error(source.place("clusters"), format!("`{key}` is missing: where is cluster {alias}?"));
+            continue;
+        };
+        // A deployment may fill them in: then no name is known.
+        let servers = source.value(&key).map(words).unwrap_or_default();
+        let is_address = |server: &String| server.chars().all(|c| c.is_alphanumeric() || ".-_:[]%/".contains(c));
+        if let Some(wrong) = servers.iter().find(|server| !is_address(server)) {
+            findings.invalid(source.place(&key), &property.key, wrong, "host:port");
+        }
+        clusters.push(Named { bootstrap: servers, name: as_name(&alias), alias, part: 0 });
+    }
+    if clusters.len() < 2 && findings.errors.is_empty() {
+        findings.error(source.place("clusters"), "expected two clusters or more");
+    }
+    clusters
+}
+
+/// An alias as a scenario can name a cluster.
+fn as_name(alias: &str) -> String {
+    let plain = |c: char| if c.is_ascii_alphanumeric() { c.to_ascii_lowercase() } else { '-' };
+    alias.chars().take(32).map(plain).collect()
+}
+
+/// The brokers of a cluster of which no more is known than where it is reached: those that are named, with defaults.
+fn unknown(source: &Source, cluster: &Named, findings: &mut Findings) -> Vec<Source> {
+    let servers: Vec<String> = match &cluster.bootstrap[..] {
+        [] => (1..=UNKNOWN_BROKERS).map(|number| format!("{number}.{}:9092", cluster.name)).collect(),
+        [only] => (1..=UNKNOWN_BROKERS).map(|number| format!("{number}.{only}")).collect(),
+        several => several.to_vec(),
+    };
+    let key = format!("{}.bootstrap.servers", cluster.alias);
+    let count = servers.len();
+    findings.assume(
+        source.place(&key),
+        format!("cluster {} has {count} brokers with default settings and one ZooKeeper server", cluster.alias),
+    );
+    let broker = |(number, server): (usize, &String)| {
+        let replicas = count.min(3);
+        let zookeeper = format!("zookeeper.{}:2181", cluster.name);
+        let text = format!(
+            "broker.id={}\nlisteners=PLAINTEXT://{server}\nzookeeper.connect={zookeeper}\ndefault.replication.factor={replicas}\n\
+             offsets.topic.replication.factor={replicas}\n",
+            number + 1
+        );
+        Source::read(&source.file, &text, findings)
+    };
+    servers.iter().enumerate().map(broker).collect()
+}
+
+impl Flows {
+    /// The flows that are enabled, each with a worker beside its target.
+    pub(super) fn mirrors(&self, scenario: &mut Scenario, findings: &mut Findings) -> Vec<Mirror> {
+        let mut found = Findings::default();
+        let mirrors = self.enabled(scenario, &mut found);
+        let works = found.errors.is_empty();
+        if self.is_told {
+            findings.errors.append(&mut found.errors);
+        }
+        findings.left_out(found);
+        if works { mirrors } else { Vec::new() }
+    }
+
+    fn enabled(&self, scenario: &mut Scenario, findings: &mut Findings) -> Vec<Mirror> {
+        let Self { source, clusters, .. } = self;
+        let mut mirrors = Vec::new();
+        let aliases: Vec<&str> = clusters.iter().map(|cluster| cluster.alias.as_str()).collect();
+        let mut file = File::new(source, &aliases);
+        let pairs = (0..clusters.len()).flat_map(|from| (0..clusters.len()).map(move |to| (from, to)));
+        for (from, to) in pairs.filter(|(from, to)| from != to) {
+            let flow = Flow { from: aliases[from], to: aliases[to] };
+            if !file.enables(flow) {
+                continue;
+            }
+            let ends = (ClusterId(clusters[from].part as u8), ClusterId(clusters[to].part as u8));
+            let target = scenario.seen_from(ends.1).cluster.kafka;
+            let config = file.read(flow, scenario.mirror_defaults(ends.1), &target, findings);
+            let (from, to) = ends;
+            let host = worker_host(scenario, to, findings, source);
+            let mirror = Mirror { from, to, workers: vec![host], config, lag: LagBound::default(), stands_by: false };
+            check(source, scenario, &mirror, findings);
+            mirrors.push(mirror);
+        }
+        file.report_unread(findings);
+        if mirrors.is_empty() && findings.errors.is_empty() {
+            let example = format!("{}->{}.enabled = true", aliases[0], aliases[1]);
+            findings.error(source.place("clusters"), format!("nothing is copied; expected a line such as `{example}`"));
+        }
+        mirrors
+    }
+}
+
+/// A host for a worker beside the brokers that it writes to.
+pub(super) fn worker_host(scenario: &mut Scenario, to: ClusterId, findings: &mut Findings, source: &Source) -> HostId {
+    let target = scenario.seen_from(to);
+    let site = target
+        .cluster
+        .kafka
+        .brokers
+        .first()
+        .map_or(SiteId(0), |broker| scenario.topology.hosts[usize::from(broker.host.0)].site);
+    let name = format!("mirror-maker-{}", target.cluster_name);
+    if let Some(host) = scenario.topology.host(&name) {
+        return host;
+    }
+    let place = scenario.topology.site_name(site).to_owned();
+    findings.assume(
+        source.place("clusters"),
+        format!("MirrorMaker runs in {place}, next to cluster {}", target.cluster_name),
+    );
+    scenario.topology.hosts.push(Host {
+        name,
+        site,
+        disk: Disk::default(),
+        clock: Clock::default(),
+        thread_delay: Host::THREAD_DELAY,
+        tcp: None,
+    });
+    HostId(scenario.topology.hosts.len() as u16 - 1)
+}
+
+/// Copies that no broker would take.
+pub(super) fn check(source: &Source, scenario: &Scenario, mirror: &Mirror, findings: &mut Findings) {
+    let brokers = scenario.seen_from(mirror.to).cluster.kafka.brokers;
+    let factor = u32::from(mirror.config.connect.replication_factor);
+    let name = scenario.name_of_cluster(mirror.to).unwrap_or_default();
+    let offsets = brokers.iter().map(|broker| broker.config.offsets_topic_replication_factor).max().unwrap_or(1);
+    if offsets as usize > brokers.len() {
+        let count = brokers.len();
+        let message = format!(
+            "`offsets.topic.replication.factor` is {offsets}, but cluster {name} has {count} brokers: no worker could join its group"
+        );
+        findings.error(source.place("clusters"), message);
+    }
+    if factor as usize > brokers.len() {
+        let message = format!("`replication.factor` is {factor}, but cluster {name} has {} brokers", brokers.len());
+        findings.error(source.place("replication.factor"), message);
+    } else if let Some(least) = scenario.unreachable_min_isr(mirror) {
+        let message = format!(
+            "`replication.factor` is {factor}, and `min.insync.replicas` of cluster {name} is {least}: before Kafka 3.7 nothing could be written to the copies"
+        );
+        findings.error(source.place("replication.factor"), message);
+    }
+}

@@ -1,0 +1,166 @@
+//! The files of a docker-compose project, put together as docker does it: later ones go before earlier ones.
+
+use faultline_scenario::yaml::node::{self, Node, Value};
+
+use super::describe::Lines;
+use super::several::File;
+use super::{Beside, Findings, Place};
+
+/// Most files of a project.
+const MAX_FILES: usize = 32;
+/// Files that docker looks for itself.
+const DEFAULTS: &[&str] = &["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
+/// The first of these that lies beside one of those counts as well.
+const OVERRIDES: &[&str] =
+    &["compose.override.yml", "compose.override.yaml", "docker-compose.override.yml", "docker-compose.override.yaml"];
+
+/// A file.
+pub(super) struct Part {
+    /// Its path from the folder of the first one.
+    path: String,
+    pub(super) node: Node,
+    /// Whether its services run. Others are there to be extended.
+    pub(super) runs: bool,
+}
+
+/// All files, in the order in which they were given, and what they bring in.
+#[derive(Default)]
+pub(super) struct Project {
+    pub(super) parts: Vec<Part>,
+    pub(super) lines: Lines,
+    /// Lines of all files so far.
+    length: usize,
+}
+
+impl Project {
+    /// Reads the files and those that they name. What cannot be read is said, and left out.
+    pub(super) fn load(files: &[File<'_>], beside: Beside<'_>, findings: &mut Findings) -> Self {
+        let mut project = Self::default();
+        let first = files.first().map_or("", |(file, _)| file);
+        // A pattern sorts `docker-compose.override.yml` before the file that it changes.
+        let (last, before): (Vec<_>, Vec<_>) = files.iter().partition(|(file, _)| plain(file).contains(".override."));
+        for (file, text) in before.into_iter().chain(last) {
+            project.add(plain(file), file, text, true, findings);
+        }
+        let overriding = || OVERRIDES.iter().find_map(|name| Some((*name, beside(name)?)));
+        if files.len() == 1
+            && DEFAULTS.contains(&plain(first))
+            && let Some((name, text)) = overriding()
+        {
+            findings.assume(
+                Place { file: first, line: 1 },
+                format!("`{name}` in the same directory is merged in, as Docker Compose does"),
+            );
+            project.add(name, &beside_of(first, name), &text, true, findings);
+        }
+        let mut next = 0;
+        while next < project.parts.len() {
+            for Named { path, line, runs } in named(&project.parts[next]) {
+                if project.parts.iter().any(|part| part.path == path) {
+                    continue;
+                }
+                if project.parts.len() >= MAX_FILES {
+                    let what = format_args!("only {MAX_FILES} files of a Compose project are read");
+                    findings.limit(Place { file: project.name(), line }, what);
+                    break;
+                }
+                match beside(&path) {
+                    Some(text) => project.add(&path, &beside_of(first, &path), &text, runs, findings),
+                    None => {
+                        let file = project.name().to_owned();
+                        findings.assume(Place { file: &file, line }, format!("`{path}` cannot be read; skipping it"));
+                    }
+                }
+            }
+            next += 1;
+        }
+        project
+    }
+
+    /// The name under which findings are noted: lines are numbered through all files, so that they tell which one is meant.
+    pub(super) fn name(&self) -> &str {
+        self.lines.0.first().map_or("", |(name, _)| name)
+    }
+
+    fn add(&mut self, path: &str, name: &str, text: &str, runs: bool, findings: &mut Findings) {
+        let before = self.length;
+        self.lines.0.push((name.to_owned(), before));
+        self.length += text.lines().count() + 1;
+        match node::documents(&format!("{}{text}", "\n".repeat(before))) {
+            Ok(nodes) => {
+                let parts = nodes.into_iter().map(|node| Part { path: normal(path), node, runs });
+                self.parts.extend(parts);
+            }
+            Err((at, message)) => {
+                let file = self.name().to_owned();
+                findings.error(Place { file: &file, line: at.line }, message);
+            }
+        }
+    }
+
+    /// The part in which a service is to be found that another one extends.
+    pub(super) fn home<'a>(&'a self, part: &'a Part, extends: &Node) -> Option<&'a Part> {
+        let Some(file) = extends.text("file") else { return Some(part) };
+        let path = from(part, file);
+        self.parts.iter().find(|other| other.path == path)
+    }
+}
+
+/// A file that another one names.
+struct Named {
+    path: String,
+    line: usize,
+    runs: bool,
+}
+
+fn named(part: &Part) -> Vec<Named> {
+    let mut all = Vec::new();
+    let mut add = |node: &Node, runs: bool| {
+        let path = node.scalar().filter(|path| !path.contains('$'));
+        all.extend(path.map(|path| Named { path: from(part, path), line: node.at.line, runs }));
+    };
+    let list = |node: &Node| if let Value::List(nodes) = &node.value { nodes.clone() } else { vec![node.clone()] };
+    for entry in part.node.get("include").map(list).unwrap_or_default() {
+        let paths = entry.get("path").map_or_else(|| vec![entry.clone()], list);
+        paths.iter().for_each(|path| add(path, true));
+    }
+    for (_, service) in super::compose::services(&part.node).map(Node::entries).unwrap_or_default() {
+        let file = service.get("extends").and_then(|extends| extends.get("file"));
+        file.into_iter().for_each(|file| add(file, false));
+    }
+    all
+}
+
+/// A path that `part` names, from the folder of the first file.
+fn from(part: &Part, path: &str) -> String {
+    match part.path.rsplit_once('/') {
+        Some((folder, _)) if !path.starts_with('/') => normal(&format!("{folder}/{path}")),
+        _ => normal(path),
+    }
+}
+
+/// A path without steps that lead nowhere.
+pub(super) fn normal(path: &str) -> String {
+    let mut steps: Vec<&str> = Vec::new();
+    for step in path.split('/') {
+        match step {
+            "." => {}
+            ".." if steps.last().is_some_and(|last| !matches!(*last, ".." | "")) => drop(steps.pop()),
+            step => steps.push(step),
+        }
+    }
+    steps.join("/")
+}
+
+/// The name of a file without its folder.
+fn plain(path: &str) -> &str {
+    path.rsplit(['/', '\\']).next().unwrap_or_default()
+}
+
+/// A path from the folder of `first`, as the user would write it.
+pub(super) fn beside_of(first: &str, path: &str) -> String {
+    if path.starts_with('/') {
+        return path.to_owned();
+    }
+    first.strip_suffix(plain(first)).map_or_else(|| path.to_owned(), |folder| format!("{folder}{path}"))
+}

@@ -1,0 +1,93 @@
+//! The releases of Kafka that files name: those that are known, and the nearest one for others.
+
+use std::fmt;
+
+use faultline_scenario::NotSimulated;
+use faultline_types::kafka::inter_broker_protocol::ProtocolVersion;
+use faultline_types::kafka::kraft::rules::KraftRelease;
+use faultline_types::kafka::release::KafkaRelease;
+use faultline_types::kafka::release::STRICT_MIN_ISR;
+use faultline_types::options::OptionValue;
+use faultline_types::release::Release;
+
+use super::brokers::modelled_protocol;
+use super::source::Source;
+use super::{AnyKafka, Findings};
+
+/// What runs according to a file.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Named {
+    /// That release, or the nearest one that is known.
+    pub(super) release: AnyKafka,
+    /// What the file says, if that is another one.
+    unknown: Option<String>,
+}
+
+impl Named {
+    /// A release by its name. Of an unknown bug fix release the last one of its line stands in, of newer ones the newest one, of older
+    /// ones the oldest. `None` for words such as `latest`.
+    pub(super) fn parse(name: &str) -> Option<Self> {
+        if let Ok(release) = AnyKafka::parse(name) {
+            return Some(Self { release, unknown: None });
+        }
+        let of_line = || AnyKafka::parse(name.rsplit_once('.')?.0).ok();
+        let newest = || {
+            let newest = KraftRelease::newest();
+            let is_newer = Release::parse(name)? > Release::parse(&newest.to_string())?;
+            is_newer.then_some(AnyKafka::Kraft(newest))
+        };
+        let earlier = || ProtocolVersion::parse(modelled_protocol(name)).ok().map(KafkaRelease::of_protocol);
+        let release = of_line().or_else(newest).or_else(|| earlier().map(AnyKafka::ZooKeeper))?;
+        Some(Self { release, unknown: Some(name.to_owned()) })
+    }
+
+    /// What is said of it, where `release` is it in the mode of the cluster.
+    pub(super) fn remark(&self, release: impl fmt::Display) -> String {
+        let unknown =
+            self.unknown.as_ref().map(|name| format!("; the files name {name}, which is not known to the simulator"));
+        format!("Kafka {release} with its known bugs{}", unknown.unwrap_or_default())
+    }
+}
+
+/// Whether a release caps `min.insync.replicas` at a partition's replication factor (`Partition.effectiveMinIsr`).
+pub(super) fn caps_min_isr(release: impl fmt::Display) -> bool {
+    is_since(release, STRICT_MIN_ISR)
+}
+
+/// Whether `release` is `first` or a later one; `false` for the idealised version.
+pub(super) fn is_since(release: impl fmt::Display, first: &str) -> bool {
+    Release::parse(&release.to_string()).is_some_and(|release| release.has(first))
+}
+
+/// A cluster runs one release here, that of its first broker.
+pub(super) fn tell_mixed(brokers: &[Source], findings: &mut Findings) {
+    let mut named = brokers.iter().filter_map(|source| Some((source, source.release.as_ref()?.release)));
+    let Some((_, first)) = named.next() else { return };
+    if let Some((source, other)) = named.find(|(_, other)| *other != first) {
+        findings.assume(
+            source.place(""),
+            format!("all brokers run the version of the first broker, although this one has {other}"),
+        );
+        findings
+            .unsimulated(source.place(""), NotSimulated::new(format!("{first} and {other}"), "mixed Kafka versions"));
+    }
+}
+
+#[test]
+fn the_nearest_release_stands_in_for_an_unknown_one() {
+    let table = [
+        ("3.6.1", "3.6.1", false),
+        ("4.1", "4.1.2", false),
+        ("3.9.7", "3.9.2", true),
+        ("4.9.0", "4.4.0", true),
+        ("0.10.1.0", "0.11.0.0", true),
+    ];
+    for (name, expected, is_unknown) in table {
+        let named = Named::parse(name).unwrap_or_else(|| panic!("{name}"));
+        assert_eq!((named.release.to_string().as_str(), named.unknown.is_some()), (expected, is_unknown), "{name}");
+        assert_eq!(named.remark(expected).contains("not known"), is_unknown, "{name}");
+    }
+    for word in ["latest", "", "dev", "native-cli", "20.04"] {
+        assert_eq!(Named::parse(word), None, "{word}");
+    }
+}

@@ -1,0 +1,119 @@
+//! A scenario around an imported cluster: the clients and the chaos of `stretch-cluster`.
+
+use faultline_scenario::chaos::ChaosProfile;
+use faultline_scenario::expect::{Bound, Expect, Gauge};
+use faultline_scenario::monitoring::Monitoring;
+use faultline_scenario::scenario::{Phases, Restart, Rollback, Scenario, Tcp};
+use faultline_scenario::topology::{Clock, Disk, Host};
+use faultline_scenario::workload::{ClientGroup, Workload};
+use faultline_types::id::{ClusterId, HostId};
+use faultline_types::kafka::config::{ConsumerConfig, OffsetReset};
+use faultline_types::time::Span;
+
+use super::place::unused;
+use super::{ImportedCluster, Sites, release};
+
+/// Assumed time from restarting a broker until it runs. It is an estimate for a JVM and a modest number of log segments.
+pub(super) const BROKER_START_UP: (Span, Span) = (Span::from_secs(10), Span::from_secs(20));
+/// Most partitions per topic of the default workload.
+pub(super) const MAX_PARTITIONS: u32 = 1_000;
+
+impl ImportedCluster {
+    /// The imported cluster with a producer and a consumer in each site, ten topics with the cluster's own defaults, 200
+    /// records of 1 kB a second in all, and faults drawn from the seed.
+    pub fn scenario(&self, name: &str) -> Scenario {
+        let mut topology = self.topology.clone();
+        let mut hosts = Vec::new();
+        // A site that only breaks ties runs no applications.
+        let has_broker =
+            |site| self.cluster.kafka.brokers.iter().any(|it| self.topology.hosts[usize::from(it.host.0)].site == site);
+        for site in self.topology.site_ids().filter(|site| self.answers.sites != Sites::Rack || has_broker(*site)) {
+            // Host names are ASCII; site names need not be.
+            let site_name = Some(topology.site_name(site)).filter(|name| name.is_ascii());
+            let name = site_name.map_or_else(|| format!("app-{}", site.0 + 1), |name| format!("app-{name}"));
+            let name = unused(&name, &topology);
+            hosts.push(HostId(topology.hosts.len() as u16));
+            topology.hosts.push(Host {
+                name,
+                site,
+                disk: Disk::default(),
+                clock: Clock::default(),
+                thread_delay: Host::THREAD_DELAY,
+                tcp: None,
+            });
+        }
+        let earliest =
+            ConsumerConfig { auto_offset_reset: OffsetReset::Earliest, ..self.cluster.kafka.consumer_defaults() };
+        let brokers = &self.cluster.kafka.brokers;
+        let first = brokers.first().map(|broker| &broker.config);
+        let workload = Workload {
+            topics: 10,
+            partitions: first.map_or(1, |config| config.num_partitions.min(MAX_PARTITIONS) as u16),
+            replication_factor: self.replication_factor(),
+            records_per_second: 200,
+            end_offsets_every: None,
+            auto_create_topics: false,
+            stands_by: false,
+            skew: faultline_scenario::units::Share::NONE,
+            record_size: first.map_or(1_000, |config| config.message_max_bytes.clamp(1, 1_000)),
+            admin: hosts.first().copied().unwrap_or_default(),
+            producers: hosts.iter().map(|host| group(*host, self.cluster.kafka.producer_defaults())).collect(),
+            consumers: hosts.iter().map(|host| group(*host, earliest.clone())).collect(),
+            sessions: Vec::new(),
+        };
+        let mut healthy =
+            vec![(Gauge::Controllers, Bound::exactly(1)), (Gauge::Brokers, Bound::exactly(brokers.len() as u64))];
+        if self.cluster.kafka.quorum.is_none() {
+            healthy.push((Gauge::ZooKeeperLeaders, Bound::exactly(1)));
+        }
+        let mut scenario = Scenario {
+            name: name.to_owned(),
+            description: "A cluster from an operator's own files.".to_owned(),
+            topology,
+            cluster: self.cluster.clone(),
+            workload,
+            supervisor: Restart::default(),
+            start_up: Default::default(),
+            broker_start_up: Some(self.answers.broker_start_up.unwrap_or(BROKER_START_UP)),
+            tcp: Tcp::default(),
+            monitoring: Monitoring::default(),
+            phases: Phases::default(),
+            faults: Vec::new(),
+            chaos: Some(self.chaos()),
+            expect: Expect { steady_state: healthy.clone(), at_end: healthy, ..Expect::default() },
+            rollback: Rollback::default(),
+            demonstrates: None,
+            not_simulated: Vec::new(),
+            cluster_id: ClusterId::default(),
+            cluster_name: String::new(),
+            others: Vec::new(),
+            mirrors: Vec::new(),
+        };
+        scenario.add_not_simulated(self.not_simulated.iter().map(|found| found.what.clone()));
+        scenario
+    }
+
+    /// `default.replication.factor`. Before Kafka 3.7 it is at least `min.insync.replicas`, since no write with
+    /// `acks=all` could succeed otherwise.
+    pub(super) fn replication_factor(&self) -> u16 {
+        let brokers = self.cluster.kafka.brokers.len();
+        let config = self.cluster.kafka.brokers.first().map(|broker| &broker.config);
+        let least = config.filter(|_| !release::caps_min_isr(&self.cluster.kafka.version));
+        let least = least.map_or(1, |config| config.min_insync_replicas);
+        let wished = config.map_or(1, |config| config.default_replication_factor).max(least);
+        let wished = self.answers.replication_factor.map_or(wished, u32::from);
+        usize::try_from(wished).unwrap_or(usize::MAX).min(brokers).max(1) as u16
+    }
+
+    fn chaos(&self) -> ChaosProfile {
+        let mut profile = ChaosProfile::default();
+        if self.topology.sites.len() < 2 {
+            profile.weights = profile.weights.only(|kind| !kind.needs_wan());
+        }
+        profile
+    }
+}
+
+fn group<C>(host: HostId, config: C) -> ClientGroup<C> {
+    ClientGroup { host, count: 1, group: None, config }
+}

@@ -1,0 +1,137 @@
+//! What scripts and tasks make of the files of servers before these start.
+//!
+//! Nothing is carried out. Commands are followed on texts in memory, and what cannot be followed is said.
+
+mod machines;
+pub(super) mod modules;
+pub(super) mod paths;
+mod pattern;
+mod sed;
+pub(super) mod shell;
+mod shipped;
+mod text;
+
+pub(super) use machines::{Machines, Stored};
+pub(super) use pattern::{Dialect, Pattern};
+pub(super) use text::{Origin, Text};
+
+use faultline_experiments::containers_started;
+
+use super::listeners::Known;
+use super::properties::Property;
+use super::several::{File, Files};
+use super::source::{Source, is_open};
+use super::{Beside, Findings, Kind, Place, kind_of_options, written};
+
+/// Options by which a script that also stops something is known to set up a node, and to be no experiment.
+const OF_A_NODE: &[&str] =
+    &["broker.id", "node.id", "zookeeper.connect", "listeners=", "host.name=", "dataDir", ":2888"];
+
+/// Whether a file is a script of a shell.
+pub(super) fn is_script((file, text): &File<'_>) -> bool {
+    written::is_script(text.trim_start_matches('\u{feff}')) || [".sh", ".bash"].iter().any(|end| file.ends_with(end))
+}
+
+/// Whose files a script writes, as far as it tells by itself.
+pub(super) fn kind(file: &str, text: &str) -> Option<Kind> {
+    let mut machines = Machines::new(&[], &|_| None);
+    shell::follow(&mut machines, "", Some(text).filter(|_| is_script(&(file, text)))?, &Origin::new(file, 1));
+    // Who fetches Kafka and starts it as it comes sets it up too. Who only starts it may have stopped it before.
+    let is_installed = machines.kafka.is_some() && containers_started(text).1 == 0;
+    let kinds = [Kind::Broker, Kind::Ensemble].into_iter().filter(|_| machines.is_changed() || is_installed);
+    let known = kinds.into_iter().find(|kind| !machines.running(*kind).is_empty());
+    // It may work on files that lie beside it.
+    let is_written = |remark: &super::Assumption| remark.text.contains("may have other settings");
+    known.or_else(|| machines.remarks.iter().any(is_written).then_some(Kind::Broker))
+}
+
+/// Whether a script names an option that says who a node is.
+pub(super) fn names_a_node(text: &str) -> bool {
+    let text = text.replace('\\', "");
+    OF_A_NODE.iter().any(|key| text.contains(key))
+}
+
+/// The brokers and the ensemble that scripts leave behind, with those of the other files; nothing if no script writes their files.
+pub(super) fn read(
+    files: &Files<'_>,
+    beside: Beside<'_>,
+    findings: &mut Findings,
+) -> Option<(Vec<Source>, Vec<Source>)> {
+    let (scripts, others): (Vec<File<'_>>, Vec<File<'_>>) =
+        files.brokers.iter().chain(files.ensembles).copied().partition(is_script);
+    let mut found = Findings::default();
+    let (mut brokers, mut ensemble, mut taken) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut kafka, mut zookeeper) = (None, None);
+    // Each script may be that of another machine.
+    for (file, text) in &scripts {
+        let mut machines = Machines::new(&others, beside);
+        machines.kafka.clone_from(&kafka);
+        shell::follow(&mut machines, "", text, &Origin::new(file, 1));
+        let is_beside_server = !machines.running(Kind::Ensemble).is_empty();
+        for (kind, sources) in [(Kind::Broker, &mut brokers), (Kind::Ensemble, &mut ensemble)] {
+            let of = |stored: &Stored| Source {
+                machine: Some(stored.host.clone()).filter(|host| !host.is_empty() && !host.contains('$')),
+                is_beside_server,
+                ..source(&stored.text, &mut found)
+            };
+            sources.extend(machines.running(kind).iter().map(of));
+        }
+        taken.extend(machines.taken.iter().cloned());
+        (kafka, zookeeper) = (machines.kafka.clone(), zookeeper.or(machines.zookeeper));
+        tell(&machines, others.iter().map(|(file, _)| *file), &mut found);
+    }
+    if brokers.is_empty() && ensemble.is_empty() {
+        findings.take_over(found);
+        return None;
+    }
+    for (file, text) in others.iter().filter(|(file, _)| !taken.iter().any(|it| it == file)) {
+        let sources = if kind_of_options(file, text) == Some(Kind::Ensemble) { &mut ensemble } else { &mut brokers };
+        sources.push(Source::read(file, text, &mut found));
+    }
+    brokers.iter_mut().for_each(|broker| broker.release.clone_from(&kafka));
+    ensemble.iter_mut().for_each(|server| server.zookeeper = zookeeper);
+    findings.take_over(found);
+    Some((brokers, ensemble))
+}
+
+/// Says what was not followed, and which files were read that nobody named.
+pub(super) fn tell<'a>(machines: &Machines<'_>, named: impl Iterator<Item = &'a str>, findings: &mut Findings) {
+    findings.assumptions.extend(machines.remarks.iter().cloned());
+    let named: Vec<String> = named.map(super::project::normal).collect();
+    let is_new = |file: &&String| !named.contains(&super::project::normal(file));
+    let found: Vec<&str> = machines.taken.iter().filter(is_new).map(String::as_str).collect();
+    if let Some(file) = found.first() {
+        findings.assume(Place { file, line: 1 }, format!("the set-up also reads {}", found.join(", ")));
+    }
+}
+
+/// The options in a text, each with the file and the line that put it there.
+pub(super) fn source(text: &Text, findings: &mut Findings) -> Source {
+    let last = text.lines.last().map(|line| line.origin.clone()).unwrap_or_default();
+    let first = text.lines.first().map_or(&last, |line| &line.origin);
+    let mut found = Findings::default();
+    let mut source = Source::read(&first.file, &text.plain(), &mut found);
+    let origin = |line: usize| text.lines.get(line.saturating_sub(1)).map_or(&last, |line| &line.origin);
+    for property in &mut source.properties {
+        let origin = origin(property.line);
+        property.line = origin.line;
+        source.elsewhere.insert(property.key.clone(), origin.file.to_string());
+    }
+    // One round of a loop over servers that nobody knows says nothing of how many there are.
+    let is_server = |it: &Property| it.key.starts_with("server.");
+    if matches!(source.properties.iter().filter(|it| is_server(it)).collect::<Vec<_>>()[..], [only] if is_open(&only.value))
+    {
+        source.properties.retain(|it| !is_server(it));
+    }
+    let place = |line: usize| Place { file: &origin(line).file, line: origin(line).line };
+    found.errors.into_iter().for_each(|it| findings.error(place(it.line), it.message));
+    found.assumptions.into_iter().for_each(|it| findings.assume(place(it.line), it.text));
+    if text.is_shipped {
+        let text = "settings that the set-up does not change keep the values that Kafka and ZooKeeper ship with";
+        findings.assume(Place { file: &first.file, line: first.line }, text);
+    }
+    let end = text.lines.iter().filter(|line| line.origin.file == first.file).map(|line| line.origin.line).max();
+    let is_standalone = !text.lines.iter().any(|line| line.text.trim_start().starts_with("server."));
+    // Something that was not followed may add to it.
+    Source { end: end.unwrap_or(1), is_standalone, known: Known::Partly, ..source }
+}

@@ -1,0 +1,73 @@
+//! What paths on a machine tell. One file goes by several: links lead to it, and variables that nobody knows stand in them.
+
+/// Words in the name of a file that no server reads.
+const SPARE: &[&str] =
+    &["bak", "backup", "orig", "original", "old", "tmp", "template", "tpl", "j2", "sample", "example", "default"];
+
+/// A path's last part.
+pub(crate) fn name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
+}
+
+/// Whether a file lies where Kafka ships those of KRaft mode.
+pub(super) fn is_of_kraft(path: &str) -> bool {
+    path.rsplit('/').nth(1) == Some("kraft")
+}
+
+/// Whether a file is called like one of a broker or a ZooKeeper server.
+pub(crate) fn is_configuration(path: &str) -> bool {
+    let name = name(path);
+    let has = |words: &[&str]| words.iter().any(|word| name.contains(word));
+    has(&[".properties", ".cfg"])
+        && has(&["server", "broker", "controller", "kafka", "kraft", "node", "zoo", "zk"])
+        && !has(&["log4j", "client", "rest", "connect", "ksql", "exporter", "producer", "consumer", "meta."])
+}
+
+/// Whether a file is kept in case of need, or for others to be made of it.
+pub(super) fn is_spare(path: &str) -> bool {
+    name(path).split(|c: char| !c.is_ascii_alphanumeric()).any(|word| SPARE.contains(&word))
+}
+
+/// A path as seen from a folder, without `.` and `..`.
+pub(super) fn within(folder: &str, path: &str) -> String {
+    let whole = if path.starts_with(['/', '~', '$']) || folder.is_empty() {
+        path.to_owned()
+    } else {
+        format!("{folder}/{path}")
+    };
+    let mut parts: Vec<&str> = Vec::new();
+    for part in whole.split('/').filter(|part| !matches!(*part, "" | ".")) {
+        if parts.pop_if(|last| part == ".." && *last != "..").is_none() {
+            parts.push(part);
+        }
+    }
+    format!("{}{}", if whole.starts_with('/') { "/" } else { "" }, parts.join("/"))
+}
+
+/// In how many parts at their ends two paths agree, if they may be those of one file.
+pub(super) fn likeness(a: &str, b: &str) -> Option<usize> {
+    let pairs = || a.rsplit('/').zip(b.rsplit('/'));
+    let is_as_deep = a.split('/').count() == b.split('/').count();
+    // `kafka` may be a link to `kafka_2.13-3.6.1`, but `node1` is not `node2`.
+    let is_plain = |part: &str| !part.contains(['$', '{', '.', '~', '*']);
+    let letters = |part: &str| part.replace(|c: char| c.is_ascii_digit(), "");
+    let is_other = |(a, b): (&str, &str)| a != b && is_plain(a) && is_plain(b) && letters(a) == letters(b);
+    let differing: Vec<(&str, &str)> = pairs().filter(|(a, b)| a != b).collect();
+    let is_sibling = is_as_deep && matches!(differing[..], [(a, b)] if is_plain(a) && is_plain(b));
+    let may_be = name(a) == name(b) && is_of_kraft(a) == is_of_kraft(b) && !is_sibling && !pairs().any(is_other);
+    may_be.then(|| pairs().take_while(|(a, b)| a == b).count())
+}
+
+#[test]
+fn one_file_goes_by_several_paths() {
+    assert_eq!(within("/opt/kafka/bin", "../config/./a"), "/opt/kafka/config/a");
+    for (a, b, expected) in [
+        ("/opt/kafka/config/a", "/opt/kafka_2.13-3.6.1/config/a", Some(2)),
+        ("${HOME}/config/a", "/opt/kafka/config/a", Some(2)),
+        ("/srv/east/config/a", "/srv/west/config/a", None),
+        ("node1/config/a", "/srv/node2/config/a", None),
+        ("config/kraft/a", "/opt/config/a", None),
+    ] {
+        assert_eq!(likeness(a, b), expected, "{a} {b}");
+    }
+}

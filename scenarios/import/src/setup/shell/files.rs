@@ -1,0 +1,202 @@
+//! Programs that read, change and copy files, and those that start servers with them.
+
+use super::programs::behind_options;
+use super::{Shell, Status};
+use crate::setup::machines::OVERRIDE;
+use crate::setup::pattern::{Dialect, Pattern};
+use crate::setup::sed::Sed;
+use crate::setup::{Text, paths};
+
+/// Programs that may change a file which they are given, in ways that are not known here.
+const EDITORS: &[&str] = &[
+    "vi", "vim", "nano", "ed", "ex", "gedit", "perl", "python", "python3", "crudini", "patch", "wget", "curl", "aws",
+    "gsutil", "xargs", "find",
+];
+/// How scripts begin that come with Kafka and ZooKeeper, or that only wait.
+const SHIPPED: &[&str] = &["kafka-", "zookeeper-", "connect-", "zkCli", "zkEnv", "wait-for"];
+
+impl Shell<'_, '_> {
+    pub(super) fn read(&mut self, path: &str) -> Text {
+        self.machines.read(&self.host, &paths::within(&self.folder, path), &self.origin).unwrap_or_else(Text::unknown)
+    }
+
+    pub(super) fn write(&mut self, path: &str, text: Text, appends: bool) {
+        let path = paths::within(&self.folder, path);
+        if !appends {
+            return self.machines.write(&self.host, &path, text, &self.origin);
+        }
+        // Most files that scripts add to are none of a server, and none of the operator's.
+        if paths::is_configuration(&path) || self.machines.has(&self.host, &path) {
+            self.machines.change((&self.host, &path), &self.origin, true, |_, mut old| {
+                old.append(text);
+                Some(old)
+            });
+        } else {
+            self.machines.write(&self.host, &path, text, &self.origin);
+        }
+    }
+
+    /// The files one after the other, or what comes in where there are none.
+    fn read_all(&mut self, files: &[&str], mut input: Option<Text>) -> Text {
+        let mut all = Text::default();
+        for file in if files.is_empty() { &["-"] } else { files } {
+            all.append(if *file == "-" { input.take().unwrap_or_else(Text::unknown) } else { self.read(file) });
+        }
+        all
+    }
+
+    pub(super) fn of_files(
+        &mut self,
+        program: &str,
+        arguments: &[String],
+        input: Option<Text>,
+        out: &mut Text,
+    ) -> Status {
+        let operands: Vec<&str> =
+            arguments.iter().map(String::as_str).filter(|word| !word.starts_with('-') || *word == "-").collect();
+        let has_flag = |flag: char| {
+            arguments.iter().any(|word| word.starts_with('-') && !word.starts_with("--") && word.contains(flag))
+        };
+        match paths::name(program) {
+            "cat" => out.append(self.read_all(&operands, input)),
+            "tee" => {
+                let text = input.unwrap_or_else(Text::unknown);
+                let appends = has_flag('a') || arguments.iter().any(|word| word == "--append");
+                operands.iter().for_each(|path| self.write(path, text.clone(), appends));
+                out.append(text);
+            }
+            "sed" | "gsed" => self.sed(&Sed::new(arguments), input, out),
+            "envsubst" => {
+                let text = input.unwrap_or_else(Text::unknown);
+                out.append(text.changed(&self.origin.clone(), |_, line| line.contains('$').then(|| self.filled(line))));
+            }
+            "grep" | "egrep" => {
+                let dialect = if has_flag('E') || program == "egrep" { Dialect::Extended } else { Dialect::Basic };
+                let (pattern, files) = operands.split_first()?;
+                let mut text = self.read_all(files, input);
+                let pattern =
+                    Pattern::new(pattern, dialect).filter(|_| !"ocinlAB".chars().any(has_flag) && !text.has_gap);
+                out.has_gap |= pattern.is_none();
+                let pattern = pattern?;
+                text.lines.retain(|line| pattern.is_in(&line.text) != has_flag('v'));
+                let is_found = !text.lines.is_empty();
+                out.append(if has_flag('q') { Text::default() } else { text });
+                return Some(is_found);
+            }
+            "tr" | "cut" => {
+                out.append(input.and_then(|text| self.cut(program, arguments, &text)).unwrap_or_else(Text::unknown));
+            }
+            name @ ("cp" | "mv" | "scp" | "rsync" | "install" | "ln") => {
+                let with_value: &[&str] =
+                    if name == "cp" || name == "mv" { &[] } else { &["-i", "-o", "-P", "-e", "-m", "-g"] };
+                let (to, from) = behind_options(arguments, with_value).split_last()?;
+                from.iter().for_each(|from| self.copy(from, to, name == "mv"));
+            }
+            "rm" => {
+                operands.iter().for_each(|path| self.machines.remove(&self.host, &paths::within(&self.folder, path)));
+            }
+            name if name.contains("-server-start") => self.start(operands.first()?, arguments),
+            name if name.starts_with("zkServer") => {
+                if let ["start" | "start-foreground", path] = operands[..] {
+                    self.start(path, &[]);
+                }
+            }
+            name if name.ends_with(".sh") && !SHIPPED.iter().any(|start| name.starts_with(start)) => {
+                return self.other_script(program, Some(arguments), out);
+            }
+            name => {
+                let edits = EDITORS.contains(&name) || name == "awk" && has_flag('i');
+                for path in operands.iter().filter(|_| edits) {
+                    self.machines.not_followed(&self.origin, &format!("`{name}`"), path);
+                }
+                out.has_gap = true;
+                return None;
+            }
+        }
+        Some(true)
+    }
+
+    fn sed(&mut self, sed: &Sed<'_>, input: Option<Text>, out: &mut Text) {
+        let origin = self.origin.clone();
+        if !sed.in_place {
+            let old = self.read_all(&sed.files, input);
+            return out.append(sed.apply(&old, &origin).map_or_else(Text::unknown, |(new, _)| new));
+        }
+        for path in sed.files.iter().map(|path| paths::within(&self.folder, path)) {
+            if paths::name(&path).starts_with('$') && sed.sets_option_of_server() {
+                self.machines.remark(
+                    &origin,
+                    format!("nothing says which file `{path}` is: what `sed` changes there is not followed"),
+                );
+            } else if paths::is_configuration(&path) || self.machines.has(&self.host, &path) {
+                self.machines.change((&self.host, &path), &origin, false, |machines, old| {
+                    let new = sed.apply(&old, &origin);
+                    match new {
+                        None => machines.not_followed(&origin, "this command of `sed`", &path),
+                        Some((_, true)) => machines.in_vain(&origin, &path, &old),
+                        Some(_) => {}
+                    }
+                    new.map(|(new, _)| new)
+                });
+            }
+        }
+    }
+
+    /// `tr A B` and `tr -d A` of single characters, and `cut -d: -f1`.
+    fn cut(&self, program: &str, arguments: &[String], text: &Text) -> Option<Text> {
+        let (plain, all) = (Some(text.plain()).filter(|it| !text.has_gap && !it.contains('$'))?, arguments.concat());
+        let new = if program == "tr" {
+            let signs: Vec<char> = all.strip_prefix("-d").unwrap_or(&all).replace("\\n", "\n").chars().collect();
+            match signs[..] {
+                [from] => plain.replace(from, ""),
+                [from, to] if !all.starts_with("-d") => plain.replace(from, &to.to_string()),
+                _ => return None,
+            }
+        } else {
+            let (sign, field) = all.strip_prefix("-d")?.split_once("-f")?;
+            let field = field.parse::<usize>().ok()?.checked_sub(1)?;
+            plain.lines().map(|line| line.split(sign).nth(field).unwrap_or_default()).collect::<Vec<_>>().join("\n")
+        };
+        Some(Text::written(&new, &self.origin))
+    }
+
+    /// The machine and the path that `user@host:path` means, or a path by itself.
+    fn place(&self, word: &str) -> (String, String) {
+        match word.split_once(':').filter(|(login, _)| !login.contains('/')) {
+            Some((login, path)) => (login.rsplit('@').next().unwrap_or_default().to_owned(), paths::within("~", path)),
+            None => (self.host.clone(), paths::within(&self.folder, word)),
+        }
+    }
+
+    fn copy(&mut self, from: &str, to: &str, moves: bool) {
+        let ((host, path), (other, target)) = (self.place(from.trim_end_matches('*')), self.place(to));
+        let mut files = self.machines.below(&host, &path);
+        let is_wanted = [&path, &target].iter().any(|path| paths::is_configuration(path));
+        if files.is_empty() && (is_wanted || self.machines.has(&host, &path)) {
+            let text = self.machines.read(&host, &path, &self.origin).unwrap_or_else(Text::unknown);
+            let name = paths::name(&target);
+            let is_folder = to.ends_with(['/', '.', ':']) || !name.contains('.') || name.contains("kafka_2.");
+            files.push((if is_folder { paths::name(&path).to_owned() } else { String::new() }, text));
+        }
+        for (name, text) in files {
+            if moves {
+                let own = if self.machines.has(&host, &path) { path.clone() } else { paths::within(&path, &name) };
+                self.machines.remove(&host, &own);
+            }
+            self.machines.write(&other, &paths::within(&target, &name), text, &self.origin);
+        }
+    }
+
+    /// `kafka-server-start.sh FILE --override NAME=VALUE ...`
+    fn start(&mut self, path: &str, arguments: &[String]) {
+        let mut text = self.read(path);
+        if text.has_gap {
+            let text = format!("`{}` is not here, and neither is the server that starts with it", paths::name(path));
+            return self.machines.remark(&self.origin, text);
+        }
+        for pair in arguments.windows(2).filter(|pair| pair[0] == "--override") {
+            text.append(Text::written(&format!("{OVERRIDE}{}", pair[1]), &self.origin));
+        }
+        self.machines.start(&self.host, &paths::within(&self.folder, path), text);
+    }
+}

@@ -1,0 +1,88 @@
+//! The files that Kafka and ZooKeeper ship, as far as they set options or offer them behind a `#`.
+
+use super::paths::{is_of_kraft, name};
+use crate::release::Named;
+
+const WITH_ZOOKEEPER: &str = "\
+broker.id=0
+#listeners=PLAINTEXT://:9092
+#advertised.listeners=PLAINTEXT://your.host.name:9092
+#listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL
+";
+/// What releases before 0.10 offer besides.
+const OF_OLD: &str = "\
+#port=9092
+#host.name=localhost
+#advertised.host.name=<hostname routable by clients>
+#advertised.port=<port accessible by clients>
+";
+const OF_ALL: &str = "\
+num.network.threads=3
+num.io.threads=8
+socket.send.buffer.bytes=102400
+socket.receive.buffer.bytes=102400
+socket.request.max.bytes=104857600
+num.partitions=1
+num.recovery.threads.per.data.dir=1
+offsets.topic.replication.factor=1
+transaction.state.log.replication.factor=1
+transaction.state.log.min.isr=1
+#log.flush.interval.messages=10000
+#log.flush.interval.ms=1000
+log.retention.hours=168
+#log.retention.bytes=1073741824
+log.segment.bytes=1073741824
+log.retention.check.interval.ms=300000
+";
+const OF_KRAFT_BROKER: &str = "\
+inter.broker.listener.name=PLAINTEXT
+advertised.listeners=PLAINTEXT://localhost:9092
+listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL
+";
+const ZOOKEEPER_OF_KAFKA: &str =
+    "dataDir=/tmp/zookeeper\nclientPort=2181\nmaxClientCnxns=0\nadmin.enableServer=false\n";
+const ZOOKEEPER: &str = "\
+tickTime=2000
+initLimit=10
+syncLimit=5
+dataDir=/tmp/zookeeper
+clientPort=2181
+#maxClientCnxns=60
+#autopurge.snapRetainCount=3
+#autopurge.purgeInterval=1
+";
+
+/// The file that lies at such a path after installing, if any does.
+pub(super) fn file(path: &str, release: Option<&Named>) -> Option<String> {
+    let with_zookeeper = release.map(|named| named.release.with_zookeeper());
+    let is_before = |first: &str| with_zookeeper.flatten().is_some_and(|release| !release.has(first));
+    // From 4.0 on the files of KRaft mode lie in `config` itself.
+    let is_later = matches!(with_zookeeper, Some(None));
+    let node = |roles: &str, id: u8, listeners: &str, more: &str| {
+        let quorum = if is_later { "bootstrap.servers=localhost:9093" } else { "voters=1@localhost:9093" };
+        let folder = if roles.contains(',') { "combined" } else { roles };
+        format!(
+            "process.roles={roles}\nnode.id={id}\ncontroller.quorum.{quorum}\nlisteners={listeners}\n\
+             controller.listener.names=CONTROLLER\n{more}log.dirs=/tmp/kraft-{folder}-logs\n{OF_ALL}"
+        )
+    };
+    Some(match name(path) {
+        "server.properties" if is_of_kraft(path) || is_later => {
+            node("broker,controller", 1, "PLAINTEXT://:9092,CONTROLLER://:9093", OF_KRAFT_BROKER)
+        }
+        "broker.properties" => node("broker", 2, "PLAINTEXT://localhost:9092", OF_KRAFT_BROKER),
+        "controller.properties" => node("controller", 1, "CONTROLLER://:9093", ""),
+        "server.properties" => {
+            // The oldest release that is known stands in for all before it.
+            let old = if is_before("0.11.0.1") { OF_OLD } else { "" };
+            let timeout = if is_before("2.5.0") { 6000 } else { 18000 };
+            format!(
+                "{WITH_ZOOKEEPER}{old}log.dirs=/tmp/kafka-logs\n{OF_ALL}zookeeper.connect=localhost:2181\n\
+                 zookeeper.connection.timeout.ms={timeout}\ngroup.initial.rebalance.delay.ms=0\n"
+            )
+        }
+        "zookeeper.properties" => ZOOKEEPER_OF_KAFKA.to_owned(),
+        "zoo.cfg" | "zoo_sample.cfg" => ZOOKEEPER.to_owned(),
+        _ => return None,
+    })
+}

@@ -1,0 +1,307 @@
+//! All that an operator's files describe: one cluster, or several with what is copied between them.
+
+use std::borrow::Cow;
+use std::collections::BTreeSet;
+
+use faultline_experiments::document::as_meant;
+use faultline_scenario::netem::Netem;
+use faultline_scenario::scenario::Scenario;
+use faultline_scenario::yaml::node;
+
+use super::copies::{Copier, Copy};
+use super::describe::{self, Read};
+use super::mirror_maker::{self, Flows};
+use super::scheduling::Basis;
+use super::separate::{self, Group};
+use super::source::Source;
+use super::{
+    Answers, Assumption, Beside, Findings, ImportError, ImportedCluster, Place, ansible, ansible_files, folders,
+    import, is_values_of_known_chart, is_yaml, jinja, msk, placeholders, project, scripts, setup, terraform, written,
+};
+
+/// Path and text of a file.
+pub type File<'a> = (&'a str, &'a str);
+
+/// Files of an operator by what they are.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Files<'a> {
+    /// One of each broker, or one of all. Beside descriptions: what containers have in their images, or in a config map that is no file.
+    pub brokers: &'a [File<'a>],
+    /// `zoo.cfg`, of all servers or of each.
+    pub ensembles: &'a [File<'a>],
+    /// Files that describe all of it.
+    pub descriptions: &'a [File<'a>],
+    /// MirrorMaker's own.
+    pub mirror_makers: &'a [File<'a>],
+    /// What templates of brokers and ensembles are filled in with: inventories of Ansible, and files with variables.
+    pub deployments: &'a [File<'a>],
+}
+
+/// Clusters as files describe them, and what is copied between them.
+#[derive(Debug)]
+pub struct Imported {
+    /// By name.
+    pub clusters: Vec<(String, ImportedCluster)>,
+    flows: Vec<Flows>,
+    copies: Vec<Copy>,
+    findings: Findings,
+    between: Netem,
+}
+
+/// Reads all clusters that files describe.
+///
+/// # Errors
+/// Everything that is wrong with the files, and with those that they name.
+pub fn clusters(files: &Files<'_>, beside: Beside<'_>, answers: &Answers) -> Result<Imported, Vec<ImportError>> {
+    let errors = match read(files, beside, answers, true) {
+        Ok(imported) => return Ok(imported),
+        Err(errors) => errors,
+    };
+    // What scripts and tasks come to rests on guesses. Where that is no cluster, the options that they spell out may still be one.
+    let has_steps = !files.deployments.is_empty()
+        || files.brokers.iter().chain(files.ensembles).any(|file| setup::is_script(file) || jinja::is_template(file.1));
+    let Some(mut imported) = has_steps.then(|| read(files, beside, answers, false).ok()).flatten() else {
+        return Err(errors);
+    };
+    if let (Some((_, cluster)), Some(ImportError { file, line, message })) =
+        (imported.clusters.first_mut(), errors.into_iter().next())
+    {
+        let text =
+            format!("skipping the changes of scripts and tasks, since they do not yield a valid cluster: {message}");
+        cluster.assumptions.insert(0, Assumption { file, line, text });
+    }
+    Ok(imported)
+}
+
+/// The same; `follows` is whether scripts and tasks are followed step by step.
+fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool) -> Result<Imported, Vec<ImportError>> {
+    let mut findings = Findings::default();
+    // What was copied from a page of Markdown has its fence.
+    let descriptions: Vec<(&str, Cow<'_, str>)> =
+        files.descriptions.iter().map(|(file, text)| (*file, as_description(file, text, &mut findings))).collect();
+    let descriptions: Vec<File<'_>> = descriptions.iter().map(|(file, text)| (*file, &**text)).collect();
+    let files = &Files { descriptions: &descriptions, ..*files };
+    let mut copiers: Vec<Copier> = sources(files.mirror_makers, &mut findings).into_iter().map(Copier::Told).collect();
+    let are_several = !copiers.is_empty();
+    let first = files.descriptions.first().map_or("", |(file, _)| file);
+    let of_first = |name: &str| beside(&project::beside_of(first, name));
+    let deployed = ansible::read(files, beside, follows, &mut findings);
+    let has_scripts = follows && files.descriptions.is_empty();
+    let deployed = deployed.or_else(|| has_scripts.then(|| setup::read(files, beside, &mut findings)).flatten());
+    let is_lonely = deployed.is_none() && files.brokers.is_empty() && files.descriptions.is_empty() && !are_several;
+    if let Some((file, _)) = files.deployments.first().filter(|_| is_lonely) {
+        let is_playbook = files.deployments.iter().any(|(_, text)| ansible_files::is_playbook(text));
+        let what = "no task that is here writes a `server.properties`: name the inventory and the templates too";
+        findings.error(Place { file, line: 1 }, if is_playbook { what } else { describe::EXPECTED });
+        return Err(findings.errors);
+    }
+    for (file, text) in files.descriptions.iter().filter(|_| deployed.is_some()) {
+        let other = || (1, "the cluster is that of the inventory or the templates".to_owned());
+        let (line, why) = node::documents(text).err().map_or_else(other, |(at, why)| (at.line, why));
+        findings.assume(Place { file, line }, format!("skipping this file: {why}"));
+    }
+    let Read { groups, copiers: found, lines } = if let Some((brokers, ensemble)) = deployed {
+        Read { groups: separate::clusters(brokers, ensemble, are_several, &mut findings), ..Read::default() }
+    } else if files.descriptions.is_empty() {
+        let (mut brokers, mut ensemble) =
+            (sources(files.brokers, &mut findings), sources(files.ensembles, &mut findings));
+        if let ([(_, text)], [broker], []) = (files.brokers, &mut brokers[..], files.ensembles)
+            && written::is_script(text)
+            && broker.option("dataDir").is_some()
+        {
+            // One script writes both files.
+            let own = broker.properties.extract_if(.., |property| written::is_of_zookeeper(&property.key)).collect();
+            ensemble.push(Source::new(&broker.file, broker.end, own));
+        }
+        folders::join(&brokers, &mut ensemble, &mut findings);
+        // Of clusters without files MirrorMaker's own says enough.
+        let has_none = brokers.is_empty() && are_several;
+        let groups =
+            if has_none { Vec::new() } else { separate::clusters(brokers, ensemble, are_several, &mut findings) };
+        Read { groups, ..Read::default() }
+    } else if files.descriptions.iter().any(|(file, _)| terraform::is_terraform(file)) {
+        let all = [files.descriptions, files.brokers, files.ensembles, files.deployments].concat();
+        let (own, others): (Vec<File<'_>>, Vec<_>) =
+            all.into_iter().partition(|(file, _)| terraform::is_terraform(file));
+        let groups = msk::read(&own, beside, &mut findings);
+        let is_read = |file: &str| {
+            let mut nodes = groups.iter().flat_map(|group| &group.brokers);
+            nodes.any(|node| node.elsewhere.values().any(|read| *read == project::normal(file)))
+        };
+        for (file, _) in others.iter().filter(|(file, _)| !is_read(file)) {
+            findings.not_imported(Place { file, line: 1 }, "this file: the cluster is that of the Terraform files");
+        }
+        Read { groups, ..Read::default() }
+    } else {
+        let own = [files.brokers, files.ensembles].concat();
+        // A few values that change others say too little to be known by themselves.
+        let has_values = files.descriptions.iter().any(|(_, text)| is_values_of_known_chart(text));
+        let changes = files.deployments.iter().filter(|(file, _)| has_values && is_yaml(file));
+        let descriptions: Vec<File<'_>> = files.descriptions.iter().chain(changes).copied().collect();
+        describe::read(&descriptions, &own, are_several, &of_first, &mut findings)
+    };
+    copiers.extend(found);
+    let is_in_vain =
+        !files.descriptions.is_empty() && copiers.is_empty() && groups.iter().all(|group| group.brokers.is_empty());
+    let mut imported = match is_in_vain {
+        true => Err(findings.errors),
+        false => assemble(groups, copiers, files.descriptions.is_empty(), answers, findings),
+    };
+    // Files that were put together are told apart again.
+    match &mut imported {
+        Ok(Imported { clusters, findings, .. }) => {
+            let refusals = clusters.iter_mut().flat_map(|(_, cluster)| &mut cluster.refusals);
+            refusals.for_each(|it| lines.place(&mut it.file, &mut it.line));
+            let own = clusters.iter_mut().map(|(_, cluster)| (&mut cluster.assumptions, &mut cluster.not_modelled));
+            for (assumptions, not_modelled) in own.chain([(&mut findings.assumptions, &mut findings.not_modelled)]) {
+                assumptions.iter_mut().for_each(|it| lines.place(&mut it.file, &mut it.line));
+                not_modelled.iter_mut().for_each(|it| lines.place(&mut it.file, &mut it.line));
+            }
+            let not_simulated = clusters.iter_mut().flat_map(|(_, cluster)| &mut cluster.not_simulated);
+            not_simulated.for_each(|it| lines.place(&mut it.file, &mut it.line));
+        }
+        Err(errors) => errors.iter_mut().for_each(|it| lines.place(&mut it.file, &mut it.line)),
+    }
+    imported
+}
+
+/// A text without the fence that it has from a page, or what a script starts.
+fn as_description<'a>(file: &str, text: &'a str, findings: &mut Findings) -> Cow<'a, str> {
+    if terraform::is_terraform(file) {
+        return Cow::Borrowed(text);
+    }
+    let started = if is_yaml(file) { None } else { scripts::as_description(text) };
+    let text = started.map_or_else(|| as_meant(text), Cow::Owned);
+    placeholders::left_open(file, &text, findings).map_or(text, Cow::Owned)
+}
+
+/// Prefixes the zones that the files do not name with their cluster, since nothing says that clusters share them.
+fn separate_zones(cluster: &str, group: &mut Group) {
+    for source in group.brokers.iter_mut().chain(&mut group.ensemble) {
+        let is_rack = source.site.as_ref().is_some_and(|site| source.value("broker.rack") == Some(&site.name));
+        let sites = source.site.iter_mut().chain(source.server_sites.iter_mut().map(|(_, site)| site));
+        for site in sites.filter(|site| site.basis == Basis::Unnamed) {
+            site.name = format!("{cluster}-{}", site.name);
+        }
+        if is_rack {
+            source.set_rack_to_site();
+        }
+    }
+}
+
+fn sources(files: &[File<'_>], findings: &mut Findings) -> Vec<Source> {
+    files.iter().map(|(file, text)| Source::read(file, text, findings)).collect()
+}
+
+/// Makes clusters of groups, and finds out between which of them something is copied.
+fn assemble(
+    groups: Vec<Group>,
+    copiers: Vec<Copier>,
+    has_own_files: bool,
+    answers: &Answers,
+    mut findings: Findings,
+) -> Result<Imported, Vec<ImportError>> {
+    let names = separate::names(&groups);
+    let mut own: Vec<(String, Group)> = names.into_iter().zip(groups).collect();
+    let mut parts: Vec<(String, Group)> = Vec::new();
+    let (mut flows, mut others) = (Vec::new(), Vec::new());
+    for copier in copiers {
+        let (source, is_told) = match copier {
+            Copier::Told(source) => (source, true),
+            Copier::Found(source) => (source, false),
+            Copier::Other(other) => {
+                others.push(other);
+                continue;
+            }
+        };
+        // Kafka ships one as an example, in the folder of its brokers' configuration.
+        let is_shipped = source.file.ends_with("connect-mirror-maker.properties") && own.len() == 1;
+        if has_own_files && is_shipped && parts.is_empty() && !mirror_maker::names_any(&source, &own) {
+            findings.assume(source.place("clusters"), "skipping this file: none of its clusters matches the brokers");
+            continue;
+        }
+        let mut found = Findings::default();
+        let placed = mirror_maker::placed(source, is_told, &mut parts, &mut own, &mut found);
+        if found.errors.is_empty() {
+            flows.push(placed);
+        } else if is_told {
+            return Err(found.errors);
+        }
+        findings.left_out(found);
+    }
+    if has_own_files && !flows.is_empty() {
+        // Each broker that has a file is meant.
+        for broker in own.iter().flat_map(|(_, group)| &group.brokers) {
+            let what = "no cluster's `bootstrap.servers` names this broker, nor one with the same `zookeeper.connect`";
+            findings.error(broker.place("listeners"), what);
+        }
+    }
+    parts.append(&mut own);
+    if parts.len() > 1 {
+        parts.iter_mut().for_each(|(name, group)| separate_zones(name, group));
+    }
+    let copies = others.into_iter().filter_map(|other| other.between(&parts, &mut findings)).collect();
+    let (mut clusters, mut errors) = (Vec::new(), Vec::new());
+    // What was found so far is said with the first cluster.
+    let mut so_far = Some(findings);
+    for (name, group) in parts {
+        match import(group.brokers, &group.ensemble, answers, so_far.take().unwrap_or_default()) {
+            Ok(cluster) => clusters.push((name, cluster)),
+            Err(more) => errors.extend(more),
+        }
+    }
+    errors.extend(so_far.map(|findings| findings.errors).unwrap_or_default());
+    if !errors.is_empty() {
+        return Err(errors);
+    }
+    let between = Netem::delay(answers.wan_delay.unwrap_or(mirror_maker::BETWEEN));
+    Ok(Imported { clusters, flows, copies, findings: Findings::default(), between })
+}
+
+impl Imported {
+    /// All clusters in one world, each with load of its own, and what has to be said about them, a line each.
+    ///
+    /// # Errors
+    /// What MirrorMaker's own file asks for and cannot be done.
+    pub fn scenario(self, name: &str) -> Result<(Scenario, Vec<String>), Vec<ImportError>> {
+        let Self { clusters, flows, copies, mut findings, between } = self;
+        if let [(_, cluster)] = &clusters[..] {
+            return Ok((cluster.scenario(name), cluster.remarks()));
+        }
+        let (mut parts, mut said) = (Vec::new(), Vec::new());
+        for (cluster_name, cluster) in &clusters {
+            said.extend(cluster.remarks());
+            let mut part = cluster.scenario(name);
+            // Whoever says nothing of racks stands apart from the others at least.
+            if part.topology.sites.len() == 1 && part.topology.host(cluster_name).is_none() {
+                part.topology.sites[0].clone_from(cluster_name);
+            }
+            parts.push((cluster_name.clone(), part));
+        }
+        let mut scenario = Scenario::joined(parts, &between);
+        for flows in &flows {
+            // A file may be named, and mounted into a container as well.
+            for mirror in flows.mirrors(&mut scenario, &mut findings) {
+                if !scenario.mirrors.iter().any(|known| (known.from, known.to) == (mirror.from, mirror.to)) {
+                    scenario.mirrors.push(mirror);
+                }
+            }
+        }
+        for copy in &copies {
+            let mirror = copy.mirror(&mut scenario, &mut findings);
+            scenario.mirrors.extend(mirror);
+        }
+        if !findings.errors.is_empty() {
+            return Err(findings.errors);
+        }
+        let names: Vec<&str> = clusters.iter().map(|(name, _)| name.as_str()).collect();
+        let copied = if scenario.mirrors.is_empty() { "; nothing is mirrored between them" } else { "" };
+        said.insert(0, format!("the files describe {} clusters: {}{copied}", names.len(), names.join(", ")));
+        said.extend(findings.remarks());
+        scenario.add_not_simulated(findings.not_simulated.into_iter().map(|found| found.what));
+        // What holds for several clusters is said once.
+        let mut once = BTreeSet::new();
+        said.retain(|remark| once.insert(remark.clone()));
+        Ok((scenario, said))
+    }
+}

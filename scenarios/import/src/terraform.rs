@@ -1,0 +1,275 @@
+//! Terraform files, as far as literal values, local values and variable defaults determine them.
+
+use std::collections::BTreeMap;
+
+use faultline_scenario::yaml::node::{Key, Node, Position, Value};
+use hcl::edit::expr::{Expression, ObjectKey, TraversalOperator};
+use hcl::edit::structure::{Block, Body, Structure};
+use hcl::edit::template::Element;
+use hcl::edit::{Decorated, Span};
+
+use super::project::{beside_of, normal};
+use super::{Beside, Findings, Place};
+
+/// Largest file in bytes.
+const MAX_FILE: usize = 2 << 20;
+/// Deepest nesting of expressions and references together. The parser has the same limit for expressions alone.
+const MAX_DEPTH: usize = 64;
+/// Most bytes that all evaluated values may have. Values that refer to each other can grow exponentially.
+const MAX_BYTES: usize = 8 << 20;
+/// Bytes that a value counts for besides its text.
+const VALUE_BYTES: usize = 64;
+
+/// Whether a file is Terraform's, by its name.
+pub fn is_terraform(file: &str) -> bool {
+    [".tf", ".tfvars", ".tofu"].iter().any(|end| file.to_ascii_lowercase().ends_with(end))
+}
+
+/// A parsed file.
+pub(super) struct File {
+    pub(super) name: String,
+    text: String,
+    /// Offset of each line.
+    lines: Vec<usize>,
+    body: Body,
+}
+
+impl File {
+    /// Parses a file, or reports why that fails.
+    pub(super) fn parse(name: &str, text: &str, findings: &mut Findings) -> Option<Self> {
+        if text.len() > MAX_FILE {
+            let message = format!("the file has {} bytes; a Terraform file may have {MAX_FILE}", text.len());
+            findings.error(Place { file: name, line: 1 }, message);
+            return None;
+        }
+        // The parser does not accept blanks after the delimiters of a here-document.
+        let text: String =
+            text.trim_start_matches('\u{feff}').lines().flat_map(|line| [line.trim_end(), "\n"]).collect();
+        let body = hcl::edit::parser::parse_body(&text).map_err(|error| {
+            let place = Place { file: name, line: error.location().line() };
+            findings.error(place, format!("not valid HCL: {}", error.message()));
+        });
+        let lines = [0].into_iter().chain(text.match_indices('\n').map(|(offset, _)| offset + 1)).collect();
+        Some(Self { name: name.to_owned(), body: body.ok()?, text, lines })
+    }
+
+    /// Returns the resources with their type and name.
+    pub(super) fn resources(&self) -> impl Iterator<Item = (&str, &str, &Block)> {
+        self.body.get_blocks("resource").filter_map(|block| match &block.labels[..] {
+            [kind, name] => Some((kind.as_str(), name.as_str(), block)),
+            _ => None,
+        })
+    }
+
+    /// Returns the module calls with their `source`.
+    pub(super) fn modules(&self) -> impl Iterator<Item = (&str, &Block)> {
+        self.body.get_blocks("module").filter_map(|it| Some((it.body.get_attribute("source")?.value.as_str()?, it)))
+    }
+
+    /// Returns the place at which an item begins.
+    pub(super) fn place(&self, item: &impl Span) -> Place<'_> {
+        let offset = item.span().map_or(0, |span| span.start);
+        Place { file: &self.name, line: self.lines.partition_point(|start| *start <= offset) }
+    }
+
+    fn position(&self, item: &impl Span) -> Position {
+        Position { line: self.place(item).line, column: 1 }
+    }
+
+    /// Returns an expression that cannot be evaluated as a placeholder with its source text.
+    fn unknown(&self, expression: &Expression) -> Value {
+        let text = expression.span().and_then(|span| self.text.get(span)).unwrap_or("expression");
+        let text: String = text.trim().chars().take(200).collect();
+        Value::Scalar(format!("${{{}}}", text.split_whitespace().collect::<Vec<_>>().join(" ")))
+    }
+}
+
+/// A multi-line value, and where its lines are.
+pub(super) struct Text {
+    pub(super) file: String,
+    pub(super) text: String,
+    /// Line of `file` on which the text begins.
+    first: usize,
+    /// Whether each line of the text is a line of `file`, as in a here-document.
+    is_verbatim: bool,
+}
+
+impl Text {
+    /// Returns the line of the file for a line of the text, both from 1.
+    pub(super) fn line(&self, line: usize) -> usize {
+        if self.is_verbatim { self.first + line - 1 } else { self.first }
+    }
+}
+
+/// The value of a variable or a local, with its file.
+type Declared<'a> = (&'a File, &'a Expression);
+
+/// The files of one directory, which share their variables.
+pub(super) struct Module<'a> {
+    files: Vec<&'a File>,
+    /// By `var` or `local`, and name.
+    values: BTreeMap<(&'a str, &'a str), Declared<'a>>,
+    beside: Beside<'a>,
+    /// Bytes evaluated so far.
+    bytes: usize,
+    /// First place at which evaluation exceeded a limit.
+    exceeded: Option<Place<'a>>,
+}
+
+impl<'a> Module<'a> {
+    /// Collects the values of `files`. Of two declarations the first counts, and of two `.tfvars` files the last.
+    pub(super) fn new(files: Vec<&'a File>, beside: Beside<'a>) -> Self {
+        let mut values = BTreeMap::new();
+        for file in files.iter().copied().rev() {
+            for block in file.body.get_blocks("variable") {
+                if let (Some(name), Some(default)) = (block.labels.first(), block.body.get_attribute("default")) {
+                    values.insert(("var", name.as_str()), (file, &default.value));
+                }
+            }
+            let locals = file.body.get_blocks("locals").flat_map(|block| block.body.attributes());
+            values.extend(locals.map(|local| (("local", local.key.as_str()), (file, &local.value))));
+        }
+        for file in files.iter().copied().filter(|file| file.name.ends_with(".tfvars")) {
+            values.extend(file.body.attributes().map(|value| (("var", value.key.as_str()), (file, &value.value))));
+        }
+        Self { files, values, beside, bytes: 0, exceeded: None }
+    }
+
+    /// Finds the resource that a placeholder such as `${aws_subnet.a.id}` refers to, if it has the type `kind`.
+    pub(super) fn referenced(&self, kind: &str, value: &str) -> Option<(&'a File, &'a Block)> {
+        let name = value.strip_prefix("${")?.strip_prefix(kind)?.strip_prefix('.')?.split(['.', '[', '}']).next()?;
+        self.files.iter().find_map(|file| {
+            file.resources().find(|resource| (resource.0, resource.1) == (kind, name)).map(|found| (*file, found.2))
+        })
+    }
+
+    /// Reports an evaluation that was cut short.
+    pub(super) fn finish(self, findings: &mut Findings) {
+        if let Some(place) = self.exceeded {
+            let message = format!(
+                "this value refers to itself, is nested more than {MAX_DEPTH} levels deep, or expands to more than \
+                 {MAX_BYTES} bytes"
+            );
+            findings.error(place, message);
+        }
+    }
+
+    /// Evaluates a block into a map of its attributes and nested blocks.
+    pub(super) fn block(&mut self, file: &'a File, block: &'a Block) -> Node {
+        let entry = |structure: &'a Structure| {
+            let (name, node) = match structure {
+                Structure::Attribute(it) => (it.key.as_str().to_owned(), self.evaluate(file, &it.value, 0)),
+                Structure::Block(it) => {
+                    let words = [it.ident.as_str()].into_iter().chain(it.labels.iter().map(|label| label.as_str()));
+                    (words.collect::<Vec<_>>().join(" "), self.block(file, it))
+                }
+            };
+            (Key { at: file.position(structure), name }, node)
+        };
+        Node { at: file.position(block), value: Value::Map(block.body.iter().map(entry).collect()) }
+    }
+
+    /// Evaluates a string, and finds the file and lines in which it is written.
+    pub(super) fn text(&mut self, file: &'a File, expression: &'a Expression) -> Option<Text> {
+        let (mut file, mut expression) = (file, expression);
+        for _ in 0..MAX_DEPTH {
+            let Some((declared, [])) = self.declaration(expression) else { break };
+            (file, expression) = declared;
+        }
+        if let Some((file, text)) = self.included(file, expression, 0) {
+            return Some(Text { file, text, first: 1, is_verbatim: true });
+        }
+        let text = self.evaluate(file, expression, 0).scalar()?.to_owned();
+        let is_verbatim = matches!(expression, Expression::HeredocTemplate(_));
+        let first = file.place(expression).line + usize::from(is_verbatim);
+        Some(Text { file: file.name.clone(), text, first, is_verbatim })
+    }
+
+    /// Looks up `var.NAME` or `local.NAME`. Returns its declaration and the accessors that follow the name.
+    fn declaration(&self, expression: &'a Expression) -> Option<(Declared<'a>, &'a [Decorated<TraversalOperator>])> {
+        let Expression::Traversal(traversal) = expression else { return None };
+        let (first, rest) = traversal.operators.split_first()?;
+        let TraversalOperator::GetAttr(name) = first.value() else { return None };
+        Some((*self.values.get(&(traversal.expr.as_variable()?.as_str(), name.as_str()))?, rest))
+    }
+
+    /// Returns path and text for a call of `file()`.
+    fn included(&mut self, file: &'a File, expression: &'a Expression, depth: usize) -> Option<(String, String)> {
+        let call = expression.as_func_call().filter(|call| call.name.name.as_str() == "file")?;
+        let path = self.evaluate(file, call.args.get(0)?, depth + 1);
+        let path = normal(&beside_of(&file.name, &path.scalar()?.replace("${path.module}", ".")));
+        let text = (self.beside)(&path)?;
+        Some((path, text))
+    }
+
+    fn evaluate(&mut self, file: &'a File, expression: &'a Expression, depth: usize) -> Node {
+        if depth > MAX_DEPTH || self.bytes > MAX_BYTES {
+            self.exceeded.get_or_insert(file.place(expression));
+        }
+        let value = if self.exceeded.is_some() { None } else { self.value(file, expression, depth + 1) };
+        let node = Node { at: file.position(expression), value: value.unwrap_or_else(|| file.unknown(expression)) };
+        self.bytes += VALUE_BYTES + node.scalar().map_or(0, str::len);
+        node
+    }
+
+    fn value(&mut self, file: &'a File, expression: &'a Expression, depth: usize) -> Option<Value> {
+        Some(match expression {
+            Expression::Null(_) => Value::Scalar(String::new()),
+            Expression::Bool(value) => Value::Scalar(value.value().to_string()),
+            Expression::Number(value) => Value::Scalar(value.value().to_string()),
+            Expression::String(value) => Value::Scalar(value.value().clone()),
+            Expression::Parenthesis(inner) => self.evaluate(file, inner.inner(), depth).value,
+            Expression::Array(items) => Value::List(items.iter().map(|it| self.evaluate(file, it, depth)).collect()),
+            Expression::Object(object) => {
+                let mut entries = Vec::new();
+                for (key, value) in object.iter() {
+                    let name = match key {
+                        ObjectKey::Ident(name) => name.as_str().to_owned(),
+                        ObjectKey::Expression(name) => self.evaluate(file, name, depth).scalar()?.to_owned(),
+                    };
+                    let node = self.evaluate(file, value.expr(), depth);
+                    entries.push((Key { at: node.at, name }, node));
+                }
+                Value::Map(entries)
+            }
+            Expression::StringTemplate(template) => self.template(file, template.iter(), depth)?,
+            Expression::HeredocTemplate(heredoc) => self.template(file, heredoc.template.iter(), depth)?,
+            Expression::Traversal(_) => {
+                let ((declared_in, declared), accessors) = self.declaration(expression)?;
+                let whole = self.evaluate(declared_in, declared, depth);
+                let mut node = &whole;
+                for accessor in accessors {
+                    let key = match accessor.value() {
+                        TraversalOperator::GetAttr(name) => name.as_str().to_owned(),
+                        TraversalOperator::Index(index) => self.evaluate(file, index, depth).scalar()?.to_owned(),
+                        _ => return None,
+                    };
+                    node = node.get(&key).or_else(|| node.items().get(key.parse::<usize>().ok()?))?;
+                }
+                node.value.clone()
+            }
+            Expression::FuncCall(call) if call.name.name.as_str() == "join" => {
+                let separator = self.evaluate(file, call.args.get(0)?, depth);
+                let list = self.evaluate(file, call.args.get(1)?, depth);
+                let items: Vec<&str> = list.items().iter().map(Node::scalar).collect::<Option<_>>()?;
+                let separator = separator.scalar().filter(|_| !items.is_empty())?;
+                self.bytes += separator.len() * items.len();
+                Value::Scalar(items.join(if self.bytes > MAX_BYTES { "" } else { separator }))
+            }
+            _ => Value::Scalar(self.included(file, expression, depth)?.1),
+        })
+    }
+
+    /// Evaluates a template. Unknown interpolations stay placeholders; with a directive the whole text is unknown.
+    fn template(&mut self, file: &'a File, elements: impl Iterator<Item = &'a Element>, depth: usize) -> Option<Value> {
+        let mut text = String::new();
+        for element in elements {
+            match element {
+                Element::Literal(literal) => text.push_str(literal.value()),
+                Element::Interpolation(it) => text.push_str(self.evaluate(file, &it.expr, depth).scalar()?),
+                Element::Directive(_) => return None,
+            }
+        }
+        Some(Value::Scalar(text))
+    }
+}

@@ -1,0 +1,451 @@
+//! A shell script as words and operators, each with its line.
+//!
+//! A grammar of the whole language would refuse a file for one bad line, where the other hundred lines are what somebody wants to
+//! know about. So this reads whatever comes, and only what never ends is an error.
+
+use super::placeholder;
+
+/// Most tokens of a script.
+const MAX_TOKENS: usize = 500_000;
+
+/// A word or an operator.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Token {
+    pub line: usize,
+    pub kind: Kind,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Kind {
+    Word(Vec<Part>),
+    /// `;`, `;;`, `&`, `&&`, `|`, `||`, `(`, `)`; a line's end is `;`.
+    Operator(&'static str),
+}
+
+/// A part of a word.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Part {
+    /// Text, and whether blanks and stars in it are meant as such.
+    Text(String, bool),
+    /// `$NAME`, `${NAME:-default}` with all that stands behind the name; and whether it stands in quotes.
+    Variable { name: String, rest: String, quoted: bool },
+    /// `$(command)`, and whether it stands in quotes.
+    Command(String, bool),
+    /// `$((1 + 2))`.
+    Arithmetic(String),
+}
+
+/// What stops the reading: the line, and why.
+pub type LexError = (usize, String);
+
+/// The word between `>` and its file that says that the file is appended to.
+pub const APPENDS: &str = ">>";
+/// The word before a file that a command reads.
+pub const READS: &str = "<";
+
+/// Reads a script that begins at `line`. Of a file that is written only its name is kept, behind `>`; one that is read is left out.
+pub fn tokens(text: &str, line: usize) -> Result<Vec<Token>, LexError> {
+    read(text, line, false)
+}
+
+/// The same for whoever follows what files hold: [`APPENDS`] and [`READS`] are among the words.
+pub fn tokens_with_files(text: &str, line: usize) -> Result<Vec<Token>, LexError> {
+    read(text, line, true)
+}
+
+fn read(text: &str, line: usize, tells_files: bool) -> Result<Vec<Token>, LexError> {
+    let chars = text.chars().filter(|c| *c != '\r').collect();
+    let mut lexer = Lexer { chars, at: 0, line, tokens: Vec::new(), heredocs: Vec::new(), tells_files };
+    lexer.run()?;
+    Ok(lexer.tokens)
+}
+
+struct Lexer {
+    chars: Vec<char>,
+    at: usize,
+    line: usize,
+    tokens: Vec<Token>,
+    /// Words that end a text which begins with the next line, and the token that holds it.
+    heredocs: Vec<(String, usize)>,
+    tells_files: bool,
+}
+
+impl Lexer {
+    fn peek(&self, ahead: usize) -> Option<char> {
+        self.chars.get(self.at + ahead).copied()
+    }
+
+    fn next(&mut self) -> Option<char> {
+        let c = self.peek(0)?;
+        self.at += 1;
+        self.line += usize::from(c == '\n');
+        Some(c)
+    }
+
+    fn run(&mut self) -> Result<(), LexError> {
+        while let Some(c) = self.peek(0) {
+            if self.tokens.len() > MAX_TOKENS {
+                return Err((self.line, format!("more than {MAX_TOKENS} words")));
+            }
+            match c {
+                '\n' => {
+                    let line = self.line;
+                    self.next();
+                    self.tokens.push(Token { line, kind: Kind::Operator(";") });
+                    self.take_heredocs();
+                }
+                c if c.is_whitespace() => drop(self.next()),
+                '\\' if self.peek(1) == Some('\n') => {
+                    self.next();
+                    self.next();
+                }
+                '#' => {
+                    while self.peek(0).is_some_and(|c| c != '\n') {
+                        self.next();
+                    }
+                }
+                '<' if placeholder::length(&self.chars[self.at..]).is_some() => self.word()?,
+                '<' | '>' => self.redirection()?,
+                '(' if self.peek(1) == Some('(') => self.arithmetic()?,
+                ';' | '&' | '|' | '(' | ')' => self.operator(),
+                _ => self.word()?,
+            }
+        }
+        Ok(())
+    }
+
+    /// `((i++))`, or the head of a loop.
+    fn arithmetic(&mut self) -> Result<(), LexError> {
+        let line = self.line;
+        self.next();
+        let inner = self.until_closed(line)?;
+        let sum = inner.trim_start_matches('(').trim_end_matches(')').to_owned();
+        self.tokens.push(Token { line, kind: Kind::Word(vec![Part::Arithmetic(sum)]) });
+        Ok(())
+    }
+
+    fn operator(&mut self) {
+        let line = self.line;
+        let (first, second) = (self.next(), self.peek(0));
+        let kind = match (first, second) {
+            (Some(';'), Some(';')) => ";;",
+            (Some('&'), Some('&')) => "&&",
+            (Some('|'), Some('|')) => "||",
+            // `&>file`
+            (Some('&'), Some('>')) => return,
+            (Some(';'), _) => ";",
+            (Some('&'), _) => "&",
+            (Some('|'), _) => "|",
+            (Some('('), _) => "(",
+            _ => ")",
+        };
+        if kind.len() == 2 {
+            self.next();
+        }
+        self.tokens.push(Token { line, kind: Kind::Operator(kind) });
+    }
+
+    /// `> file`, `2>&1`, `<<EOF`. Where something goes matters only to `echo`, which gets the file as a word behind `>`.
+    fn redirection(&mut self) -> Result<(), LexError> {
+        // The number of the file stands in front as a word of its own.
+        let before = self.at.checked_sub(1).and_then(|at| self.chars.get(at));
+        if before.is_some_and(char::is_ascii_digit)
+            && let Some(Token { kind: Kind::Word(parts), .. }) = self.tokens.last()
+            && matches!(&parts[..], [Part::Text(text, false)] if text.len() == 1)
+        {
+            self.tokens.pop();
+        }
+        let (line, first) = (self.line, self.next());
+        let mut signs = 1;
+        while self.peek(0).is_some_and(|c| "<>&|-".contains(c)) {
+            signs += usize::from(self.peek(0) == first);
+            self.next();
+        }
+        while self.peek(0).is_some_and(|c| c == ' ' || c == '\t') {
+            self.next();
+        }
+        if self.peek(0).is_none_or(|c| "\n;)".contains(c)) {
+            return Ok(());
+        }
+        if self.peek(0) == Some('(') {
+            // `< <(command)`: what it gives matters only to who reads it into a variable.
+            self.next();
+            let command = self.until_closed(line)?;
+            if self.is_reading() {
+                self.here_string(line, vec![Part::Command(command, true)]);
+            }
+            return Ok(());
+        }
+        let count = self.tokens.len();
+        self.word()?;
+        let target = self.tokens.split_off(count);
+        let sign = |text: &str| Token { line, kind: Kind::Word(vec![Part::Text(text.to_owned(), false)]) };
+        match (first, signs) {
+            (Some('<'), 1) if self.tells_files && !target.is_empty() => {
+                self.tokens.push(sign(READS));
+                self.tokens.extend(target);
+            }
+            (Some('<'), 2) => {
+                let end = target.first().and_then(plain).unwrap_or_default();
+                self.heredocs.push((end, self.tokens.len() + 1));
+                let text =
+                    |text: &str| Token { line: line + 1, kind: Kind::Word(vec![Part::Text(text.to_owned(), true)]) };
+                self.tokens.extend([text("<<"), text("")]);
+            }
+            (Some('<'), 3) if self.is_reading() => {
+                if let Some(Token { kind: Kind::Word(parts), .. }) = target.into_iter().next() {
+                    self.here_string(line, parts);
+                }
+            }
+            (Some('>'), _) => {
+                self.tokens.push(sign(">"));
+                self.tokens.extend((self.tells_files && signs == 2).then(|| sign(APPENDS)));
+                self.tokens.extend(target);
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Whether the command that is being read puts its input into variables.
+    fn is_reading(&self) -> bool {
+        let command = self.tokens.iter().rev().take_while(|token| matches!(token.kind, Kind::Word(_)));
+        command.filter_map(plain).any(|word| matches!(word.as_str(), "read" | "mapfile" | "readarray"))
+    }
+
+    /// `<<< text`, as two words.
+    fn here_string(&mut self, line: usize, text: Vec<Part>) {
+        let sign = Kind::Word(vec![Part::Text("<<<".to_owned(), true)]);
+        self.tokens.extend([Token { line, kind: sign }, Token { line, kind: Kind::Word(text) }]);
+    }
+
+    /// Takes the texts that were announced on the line before.
+    fn take_heredocs(&mut self) {
+        for (end, token) in std::mem::take(&mut self.heredocs) {
+            let mut all = String::new();
+            while self.peek(0).is_some() {
+                let mut line = String::new();
+                while let Some(c) = self.next().filter(|c| *c != '\n') {
+                    line.push(c);
+                }
+                if line.trim() == end {
+                    break;
+                }
+                all.push_str(&line);
+                all.push('\n');
+            }
+            if let Some(Token { kind: Kind::Word(parts), .. }) = self.tokens.get_mut(token) {
+                *parts = vec![Part::Text(all, true)];
+            }
+        }
+    }
+
+    fn word(&mut self) -> Result<(), LexError> {
+        let line = self.line;
+        let mut parts: Vec<Part> = Vec::new();
+        let mut text = String::new();
+        let flush = |text: &mut String, parts: &mut Vec<Part>, quoted: bool| {
+            if !text.is_empty() || quoted {
+                parts.push(Part::Text(std::mem::take(text), quoted));
+            }
+        };
+        while let Some(c) = self.peek(0) {
+            match c {
+                '\'' => {
+                    flush(&mut text, &mut parts, false);
+                    self.next();
+                    loop {
+                        match self.next() {
+                            Some('\'') => break,
+                            Some(c) => text.push(c),
+                            None => return Err((line, "a quote ' begins here and is never closed".to_owned())),
+                        }
+                    }
+                    flush(&mut text, &mut parts, true);
+                }
+                '"' => {
+                    flush(&mut text, &mut parts, false);
+                    self.next();
+                    self.double_quoted(line, &mut parts)?;
+                }
+                '$' => {
+                    flush(&mut text, &mut parts, false);
+                    parts.push(self.dollar(line, false)?);
+                }
+                '`' => {
+                    flush(&mut text, &mut parts, false);
+                    parts.push(self.backquoted(line, false)?);
+                }
+                '\\' => {
+                    self.next();
+                    match self.next() {
+                        Some('\n') | None => {}
+                        Some(c) => text.push(c),
+                    }
+                }
+                '<' if placeholder::length(&self.chars[self.at..]).is_some() => {
+                    let length = placeholder::length(&self.chars[self.at..]).unwrap_or_default();
+                    text.extend(&self.chars[self.at..self.at + length]);
+                    self.at += length;
+                }
+                c if c.is_whitespace() || ";&|<>()".contains(c) => break,
+                c => {
+                    self.next();
+                    text.push(c);
+                }
+            }
+        }
+        flush(&mut text, &mut parts, false);
+        self.tokens.push(Token { line, kind: Kind::Word(parts) });
+        Ok(())
+    }
+
+    fn double_quoted(&mut self, line: usize, parts: &mut Vec<Part>) -> Result<(), LexError> {
+        let mut text = String::new();
+        loop {
+            match self.peek(0) {
+                None => return Err((line, "a quote \" begins here and is never closed".to_owned())),
+                Some('"') => {
+                    self.next();
+                    parts.push(Part::Text(text, true));
+                    return Ok(());
+                }
+                Some(c @ ('$' | '`')) => {
+                    parts.push(Part::Text(std::mem::take(&mut text), true));
+                    parts.push(if c == '$' { self.dollar(line, true)? } else { self.backquoted(line, true)? });
+                }
+                Some('\\') if self.peek(1).is_some_and(|c| "\"\\$`\n".contains(c)) => {
+                    self.next();
+                    text.extend(self.next().filter(|c| *c != '\n'));
+                }
+                Some(_) => text.extend(self.next()),
+            }
+        }
+    }
+
+    fn backquoted(&mut self, line: usize, quoted: bool) -> Result<Part, LexError> {
+        self.next();
+        let mut command = String::new();
+        loop {
+            match self.next() {
+                Some('`') => return Ok(Part::Command(command, quoted)),
+                Some(c) => command.push(c),
+                None => return Err((line, "a command in ` begins here and is never closed".to_owned())),
+            }
+        }
+    }
+
+    /// What a dollar sign begins.
+    fn dollar(&mut self, line: usize, quoted: bool) -> Result<Part, LexError> {
+        self.next();
+        let is_name = |c: char| c.is_ascii_alphanumeric() || c == '_';
+        match self.peek(0) {
+            Some('(') => {
+                self.next();
+                let inner = self.until_closed(line)?;
+                let arithmetic = inner.strip_prefix('(').and_then(|rest| rest.strip_suffix(')'));
+                Ok(match arithmetic {
+                    Some(sum) => Part::Arithmetic(sum.to_owned()),
+                    None => Part::Command(inner, quoted),
+                })
+            }
+            Some('{') => {
+                self.next();
+                let mut inner = String::new();
+                let mut depth = 0;
+                loop {
+                    match self.next() {
+                        Some('}') if depth == 0 => break,
+                        Some(c) => {
+                            depth += i32::from(c == '{') - i32::from(c == '}');
+                            inner.push(c);
+                        }
+                        None => return Err((line, "`${` is never closed".to_owned())),
+                    }
+                }
+                // Only a leading `#` (length) belongs to the name: in `${PWD##*/}` it is an operator.
+                let own = inner.strip_prefix('#').unwrap_or(&inner);
+                let length =
+                    if own.starts_with(['@', '*', '?']) { 1 } else { own.find(|c| !is_name(c)).unwrap_or(own.len()) };
+                let end = inner.len() - own.len() + length;
+                let (name, rest) = inner.split_at(end);
+                Ok(Part::Variable { name: name.to_owned(), rest: rest.to_owned(), quoted })
+            }
+            Some(c) if c.is_ascii_digit() || "@*#?$!".contains(c) => {
+                self.next();
+                Ok(Part::Variable { name: c.to_string(), rest: String::new(), quoted })
+            }
+            Some(c) if is_name(c) => {
+                let mut name = String::new();
+                while let Some(c) = self.peek(0).filter(|c| is_name(*c)) {
+                    name.push(c);
+                    self.next();
+                }
+                Ok(Part::Variable { name, rest: String::new(), quoted })
+            }
+            _ => Ok(Part::Text("$".to_owned(), quoted)),
+        }
+    }
+
+    /// All up to the parenthesis that closes the one just read.
+    fn until_closed(&mut self, line: usize) -> Result<String, LexError> {
+        let mut inner = String::new();
+        let (mut depth, mut quote) = (0_usize, None);
+        loop {
+            let Some(c) = self.next() else {
+                return Err((line, "a parenthesis begins here and is never closed".to_owned()));
+            };
+            match (quote, c) {
+                (Some(open), c) if open == c => quote = None,
+                (None, '\'' | '"') => quote = Some(c),
+                (None, '(') => depth += 1,
+                (None, ')') if depth == 0 => return Ok(inner),
+                (None, ')') => depth -= 1,
+                _ => {}
+            }
+            inner.push(c);
+        }
+    }
+}
+
+/// A word without anything to fill in.
+pub fn plain(token: &Token) -> Option<String> {
+    let Kind::Word(parts) = &token.kind else { return None };
+    fn text(part: &Part) -> Option<&str> {
+        if let Part::Text(text, _) = part { Some(text) } else { None }
+    }
+    parts.iter().map(text).collect()
+}
+
+#[test]
+fn words_are_those_of_a_shell() {
+    let show = |text: &str| -> Vec<String> {
+        let show = |token: &Token| match &token.kind {
+            Kind::Operator(operator) => (*operator).to_owned(),
+            Kind::Word(_) => plain(token).unwrap_or_else(|| "?".to_owned()),
+        };
+        tokens(text, 1).unwrap().iter().map(show).collect()
+    };
+    assert_eq!(
+        show("tc 'a b' \"c\"d \\\n e # f\ng&&h 2>/dev/null"),
+        ["tc", "a b", "cd", "e", ";", "g", "&&", "h", ">", "/dev/null"]
+    );
+    assert_eq!(show("cat <<EOF\ntc x\nEOF\nls $(a (b) ')')"), ["cat", "<<", "tc x\n", ";", "ls", "?"]);
+    assert_eq!(
+        show("stop pod/<pod name> <x >y; a <in>out"),
+        ["stop", "pod/<pod name>", ">", "y", ";", "a", ">", "out"]
+    );
+    assert_eq!(tokens("a\nb 'c\nd", 1).unwrap_err().0, 2);
+    assert_eq!(tokens("a\nb", 5).unwrap()[2].line, 6);
+}
+
+#[test]
+fn files_that_are_read_or_appended_to_are_told_to_whoever_asks() {
+    let words = |tokens: Vec<Token>| tokens.iter().filter_map(plain).collect::<Vec<_>>();
+    let script = "envsubst <in >>out; echo '>>' >new";
+    assert_eq!(words(tokens(script, 1).unwrap()), ["envsubst", ">", "out", "echo", ">>", ">", "new"]);
+    assert_eq!(
+        words(tokens_with_files(script, 1).unwrap()),
+        ["envsubst", READS, "in", ">", APPENDS, "out", "echo", ">>", ">", "new"]
+    );
+}

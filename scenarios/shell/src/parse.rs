@@ -1,0 +1,295 @@
+//! Lists of commands and what decides about them. Whatever is not closed ends with the script.
+
+use super::lex::{Kind, Part, Token, plain};
+
+/// Deepest nesting.
+const MAX_DEPTH: usize = 60;
+
+/// A command, or several under one head.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Node {
+    /// Commands joined by `|`.
+    Pipeline(Vec<Simple>),
+    /// The second one where the first one succeeded (`&&`) or, if `or`, failed.
+    Then {
+        first: Box<Self>,
+        second: Box<Self>,
+        or: bool,
+    },
+    /// In parentheses or braces.
+    Group(Vec<Self>),
+    /// With `&` behind it.
+    Background(Box<Self>),
+    For {
+        name: String,
+        words: Vec<Vec<Part>>,
+        body: Vec<Self>,
+    },
+    /// `for ((i = 0; i < 5; i++))`.
+    Count {
+        head: String,
+        body: Vec<Self>,
+    },
+    While {
+        condition: Vec<Self>,
+        until: bool,
+        body: Vec<Self>,
+    },
+    If {
+        arms: Vec<(Vec<Self>, Vec<Self>)>,
+        otherwise: Vec<Self>,
+    },
+    Case {
+        word: Vec<Part>,
+        arms: Vec<(Vec<Vec<Part>>, Vec<Self>)>,
+    },
+    Function {
+        name: String,
+        body: Vec<Self>,
+    },
+}
+
+/// One command.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Simple {
+    pub line: usize,
+    pub words: Vec<Vec<Part>>,
+}
+
+/// Puts tokens together.
+pub fn parse(tokens: &[Token]) -> Result<Vec<Node>, (usize, String)> {
+    let mut parser = Parser { tokens, at: 0, depth: 0 };
+    let mut nodes = Vec::new();
+    while parser.at < tokens.len() {
+        nodes.extend(parser.list(&[])?);
+        // A closing word that closes nothing.
+        parser.at += 1;
+    }
+    Ok(nodes)
+}
+
+struct Parser<'a> {
+    tokens: &'a [Token],
+    at: usize,
+    depth: usize,
+}
+
+impl Parser<'_> {
+    fn operator(&self) -> Option<&'static str> {
+        match self.tokens.get(self.at)?.kind {
+            Kind::Operator(operator) => Some(operator),
+            Kind::Word(_) => None,
+        }
+    }
+
+    fn word(&self) -> Option<String> {
+        self.tokens.get(self.at).and_then(plain)
+    }
+
+    fn is_word(&self, word: &str) -> bool {
+        self.word().as_deref() == Some(word)
+    }
+
+    fn skip(&mut self, operators: &[&str]) {
+        while self.operator().is_some_and(|operator| operators.contains(&operator)) {
+            self.at += 1;
+        }
+    }
+
+    fn skip_word(&mut self, word: &str) -> bool {
+        let is_next = self.is_word(word);
+        self.at += usize::from(is_next);
+        is_next
+    }
+
+    /// Commands up to one of these words, to a parenthesis or `;;`.
+    fn list(&mut self, ends: &[&str]) -> Result<Vec<Node>, (usize, String)> {
+        self.depth += 1;
+        if self.depth > MAX_DEPTH {
+            let line = self.tokens.get(self.at).map_or(1, |token| token.line);
+            return Err((line, format!("commands stand in one another more than {MAX_DEPTH} deep")));
+        }
+        let mut nodes = Vec::new();
+        loop {
+            self.skip(&[";", "&", "&&", "||", "|"]);
+            let is_end = self.word().is_some_and(|word| ends.contains(&word.as_str()));
+            if is_end || self.at >= self.tokens.len() || matches!(self.operator(), Some(")" | ";;")) {
+                break;
+            }
+            let mut node = self.node()?;
+            while let Some(operator @ ("&&" | "||")) = self.operator() {
+                self.at += 1;
+                self.skip(&[";"]);
+                if self.at >= self.tokens.len() {
+                    break;
+                }
+                let second = Box::new(self.node()?);
+                node = Node::Then { first: Box::new(node), second, or: operator == "||" };
+            }
+            if self.operator() == Some("&") {
+                self.at += 1;
+                node = Node::Background(Box::new(node));
+            }
+            nodes.push(node);
+        }
+        self.depth -= 1;
+        Ok(nodes)
+    }
+
+    fn node(&mut self) -> Result<Node, (usize, String)> {
+        if self.operator() == Some("(") {
+            self.at += 1;
+            let body = self.list(&[])?;
+            self.at += 1;
+            return Ok(Node::Group(body));
+        }
+        let Some(word) = self.word() else { return Ok(self.pipeline()) };
+        match word.as_str() {
+            "{" => {
+                self.at += 1;
+                let body = self.list(&["}"])?;
+                self.at += 1;
+                Ok(Node::Group(body))
+            }
+            "for" | "select" => self.for_loop(),
+            "while" | "until" => {
+                self.at += 1;
+                let condition = self.list(&["do"])?;
+                Ok(Node::While { condition, until: word == "until", body: self.body()? })
+            }
+            "if" => self.conditional(),
+            "case" => self.case(),
+            "function" => {
+                self.at += 1;
+                self.function()
+            }
+            _ if self.is_function() => self.function(),
+            _ => Ok(self.pipeline()),
+        }
+    }
+
+    fn is_function(&self) -> bool {
+        let operator = |ahead: usize| self.tokens.get(self.at + ahead).map(|token| &token.kind);
+        operator(1) == Some(&Kind::Operator("(")) && operator(2) == Some(&Kind::Operator(")"))
+    }
+
+    fn function(&mut self) -> Result<Node, (usize, String)> {
+        let name = self.word().unwrap_or_default();
+        self.at += 1;
+        self.skip(&["(", ")", ";"]);
+        // A body is a group; anything else in its place could begin yet another function.
+        let is_group = self.is_word("{") || self.operator() == Some("(");
+        let body = if is_group { vec![self.node()?] } else { Vec::new() };
+        Ok(Node::Function { name, body })
+    }
+
+    /// `do ... done`.
+    fn body(&mut self) -> Result<Vec<Node>, (usize, String)> {
+        self.skip(&[";"]);
+        self.skip_word("do");
+        let body = self.list(&["done"])?;
+        self.at += 1;
+        Ok(body)
+    }
+
+    fn for_loop(&mut self) -> Result<Node, (usize, String)> {
+        self.at += 1;
+        if let Some(Token { kind: Kind::Word(parts), .. }) = self.tokens.get(self.at)
+            && let [Part::Arithmetic(head)] = &parts[..]
+        {
+            self.at += 1;
+            return Ok(Node::Count { head: head.clone(), body: self.body()? });
+        }
+        let name = self.word().unwrap_or_default();
+        self.at += 1;
+        let mut words = Vec::new();
+        if self.skip_word("in") {
+            while let Some(Token { kind: Kind::Word(parts), .. }) = self.tokens.get(self.at) {
+                words.push(parts.clone());
+                self.at += 1;
+            }
+        } else {
+            words.push(vec![Part::Variable { name: "@".to_owned(), rest: String::new(), quoted: false }]);
+        }
+        Ok(Node::For { name, words, body: self.body()? })
+    }
+
+    fn conditional(&mut self) -> Result<Node, (usize, String)> {
+        let mut arms = Vec::new();
+        while self.is_word("if") || self.is_word("elif") {
+            self.at += 1;
+            let condition = self.list(&["then"])?;
+            self.skip_word("then");
+            arms.push((condition, self.list(&["elif", "else", "fi"])?));
+        }
+        let otherwise = if self.skip_word("else") { self.list(&["fi"])? } else { Vec::new() };
+        self.skip_word("fi");
+        Ok(Node::If { arms, otherwise })
+    }
+
+    fn case(&mut self) -> Result<Node, (usize, String)> {
+        self.at += 1;
+        let word = match self.tokens.get(self.at) {
+            Some(Token { kind: Kind::Word(parts), .. }) => parts.clone(),
+            _ => Vec::new(),
+        };
+        self.at += 1;
+        self.skip(&[";"]);
+        self.skip_word("in");
+        let mut arms = Vec::new();
+        loop {
+            self.skip(&[";", ";;", "("]);
+            if self.skip_word("esac") || self.at >= self.tokens.len() {
+                return Ok(Node::Case { word, arms });
+            }
+            let mut patterns = Vec::new();
+            while self.at < self.tokens.len() && self.operator() != Some(")") {
+                if let Kind::Word(parts) = &self.tokens[self.at].kind {
+                    patterns.push(parts.clone());
+                }
+                self.at += 1;
+            }
+            self.at += 1;
+            arms.push((patterns, self.list(&["esac"])?));
+        }
+    }
+
+    fn pipeline(&mut self) -> Node {
+        let mut commands = Vec::new();
+        loop {
+            let line = self.tokens.get(self.at).map_or(1, |token| token.line);
+            let mut words = Vec::new();
+            while let Some(Token { kind: Kind::Word(parts), .. }) = self.tokens.get(self.at) {
+                words.push(parts.clone());
+                self.at += 1;
+            }
+            // A parenthesis in the middle of a command, as of an array.
+            if self.operator() == Some("(") {
+                let mut depth = 0;
+                while let Some(token) = self.tokens.get(self.at) {
+                    match &token.kind {
+                        Kind::Operator("(") => depth += 1,
+                        Kind::Operator(")") => depth -= 1,
+                        Kind::Word(parts) => {
+                            if let Some(last) = words.last_mut() {
+                                let blank = Part::Text(" ".to_owned(), true);
+                                last.extend([blank].into_iter().chain(parts.iter().cloned()));
+                            }
+                        }
+                        Kind::Operator(_) => {}
+                    }
+                    self.at += 1;
+                    if depth == 0 {
+                        break;
+                    }
+                }
+            }
+            commands.push(Simple { line, words });
+            if self.operator() != Some("|") {
+                return Node::Pipeline(commands);
+            }
+            self.at += 1;
+            self.skip(&[";"]);
+        }
+    }
+}

@@ -1,0 +1,305 @@
+//! Changes that may remove a cause, with their costs.
+
+use std::collections::BTreeMap;
+
+use faultline_analysis::impact::CauseId;
+use faultline_analysis::verdict::judge::{acks, min_isr};
+use faultline_scenario::Scenario;
+use faultline_scenario::cluster::{Broker, Controller, ZooKeeperServer};
+use faultline_scenario::netem::Netem;
+use faultline_scenario::topology::{Link, SiteId};
+use faultline_types::id::{BrokerId, HostId, Sid};
+use faultline_types::kafka::config::Acks;
+use faultline_types::time::Span;
+use serde::Serialize;
+
+use super::failure::{add_host, server_sites, site_of};
+
+/// The name of a new site for a tiebreaking voter. The importer recognises it in a host name.
+const WITNESS: &str = "witness";
+/// One-way latency between new availability zones.
+const ZONE_DELAY: Span = Span::from_ms(1);
+/// Lowest timeout that is proposed. Below it, a GC pause looks like a failure.
+const SHORTEST_TIMEOUT_MS: u64 = 4_000;
+
+/// A change of a cluster's settings or topology.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[serde(tag = "kind", rename_all = "snake_case")]
+#[expect(missing_docs, reason = "each variant's comment names its fields")]
+pub enum Change {
+    /// Sets `key` to `value`, as `--set` does.
+    Setting { key: &'static str, value: String },
+    /// Sets each broker's `broker.rack` to its site.
+    Racks,
+    /// Adds a voter with this `id` on a new `host` in a `site`, which may be new.
+    AddVoter { id: i32, host: String, site: String },
+    /// Moves the voter on the host `from` to a new `host` in a `site`, which may be new.
+    MoveVoter { from: String, host: String, site: String },
+    /// Adds a broker with this `id` on a new `host` in a `site`.
+    AddBroker { id: i32, host: String, site: String },
+    /// Spreads the servers of a single site over three availability zones.
+    Spread,
+}
+
+impl Change {
+    /// The size of the change, by which the search orders candidates: settings, then machines, then the last copy of the data.
+    pub(super) fn cost(&self) -> u32 {
+        match self {
+            Self::Setting { key: "min.insync.replicas", value } if value == "1" => 60,
+            Self::Setting { key: "replication.factor", value } => 2 + value.parse::<u32>().unwrap_or(0),
+            Self::Setting { .. } | Self::Racks => 2,
+            Self::MoveVoter { .. } => 8,
+            Self::AddVoter { .. } => 10,
+            Self::AddBroker { .. } => 12,
+            Self::Spread => 20,
+        }
+    }
+
+    /// The changed cluster.
+    ///
+    /// # Errors
+    /// The result would be invalid.
+    pub(super) fn apply(&self, cluster: &Scenario) -> Result<Scenario, String> {
+        let mut new = cluster.clone();
+        match self {
+            Self::Setting { key, value } => return cluster.with_setting(key, value),
+            Self::Racks => set_racks(&mut new)?,
+            Self::AddVoter { id, host, site } => {
+                let (site, like) = (find_or_add_site(&mut new, site), voters(cluster)[0].1);
+                let host = add_host(&mut new, host, site, like);
+                match &mut new.cluster.kafka.quorum {
+                    Some(quorum) => {
+                        quorum.controllers.push(Controller { id: BrokerId(*id), host });
+                        quorum.initial.iter_mut().for_each(|initial| initial.push(BrokerId(*id)));
+                    }
+                    None => {
+                        let sid = Sid(u8::try_from(*id).map_err(|error| error.to_string())?);
+                        new.cluster.zookeeper.servers.push(ZooKeeperServer { sid, host, start: Span::ZERO });
+                    }
+                }
+            }
+            Self::MoveVoter { from, host, site } => {
+                let (site, from) =
+                    (find_or_add_site(&mut new, site), cluster.topology.host(from).ok_or("no such host")?);
+                let moved = &mut new.topology.hosts[usize::from(from.0)];
+                (moved.name, moved.site) = (host.clone(), site);
+            }
+            Self::AddBroker { id, host, site } => {
+                let (site, like) = (find_or_add_site(&mut new, site), cluster.cluster.kafka.brokers[0].clone());
+                let mut broker = Broker { id: BrokerId(*id), host: add_host(&mut new, host, site, like.host), ..like };
+                broker.config.broker_id = *id;
+                let brokers = &cluster.cluster.kafka.brokers;
+                if let Some(neighbour) = brokers.iter().find(|it| site_of(cluster, it.host) == site) {
+                    broker.config.rack.clone_from(&neighbour.config.rack);
+                }
+                new.cluster.kafka.brokers.push(broker);
+            }
+            Self::Spread => spread(&mut new)?,
+        }
+        Scenario::parse("", &new.to_yaml())
+            .map_err(|errors| errors.iter().map(|error| error.message.as_str()).collect())
+    }
+
+    /// The change as an instruction.
+    pub fn text(&self, cluster: &Scenario) -> String {
+        let voter = if cluster.is_kraft() { "KRaft controller" } else { "ZooKeeper server" };
+        let place = |site: &str| match cluster.topology.site(site) {
+            Some(_) => site.to_owned(),
+            None => format!("a third site ({site})"),
+        };
+        match self {
+            Self::Setting { key: "replication.factor", value } => format!("Raise the replication factor to {value}"),
+            Self::Setting { key, value } => {
+                cluster.cluster.kafka.instruction(key.trim_start_matches("producer."), value)
+            }
+            Self::Racks => "Set broker.rack to each broker's site, and reassign existing partitions".to_owned(),
+            Self::AddVoter { site, .. } => format!("Add a {voter} in {}", place(site)),
+            Self::MoveVoter { from, site, .. } => format!("Move the {voter} on {from} to {}", place(site)),
+            Self::AddBroker { site, .. } => format!("Add a broker in {site}"),
+            Self::Spread => {
+                "Spread the brokers and voters evenly over three availability zones, with broker.rack set".to_owned()
+            }
+        }
+    }
+
+    /// The price of the change that no measurement shows.
+    pub fn price(&self, cluster: &Scenario) -> Option<String> {
+        Some(match self {
+            Self::Setting { key: "min.insync.replicas", value } => {
+                format!(
+                    "durability: an acknowledged record is on at least {value} of the replicas, instead of {}",
+                    min_isr(cluster)
+                )
+            }
+            Self::Setting { key: "replication.factor", value } => {
+                format!(
+                    "storage and replication traffic: {value} copies instead of {}",
+                    cluster.workload.replication_factor
+                )
+            }
+            Self::Setting { key: "unclean.leader.election.enable", .. } => {
+                "availability: a partition without an in-sync replica stays offline".to_owned()
+            }
+            Self::Setting { key, value } if key.ends_with(".ms") => {
+                format!("stability: a pause of {value} ms counts as a failure")
+            }
+            Self::AddVoter { site, .. } | Self::MoveVoter { site, .. } if cluster.topology.site(site).is_none() => {
+                "sites: one more, simulated at the longest latency between the existing ones".to_owned()
+            }
+            Self::Spread => "sites: two more, simulated 1 ms apart".to_owned(),
+            _ => return None,
+        })
+    }
+}
+
+/// Sets of changes that may each remove one of `causes` from a cluster that must resume writes within `max_outage`.
+pub(super) fn proposals(cluster: &Scenario, causes: &[CauseId], max_outage: Span) -> Vec<Vec<Change>> {
+    if server_sites(cluster).len() == 1 && causes.contains(&CauseId::ClientDown) {
+        return vec![vec![Change::Spread]];
+    }
+    let set = |key, value: &dyn ToString| vec![Change::Setting { key, value: value.to_string() }];
+    let (brokers, factor, min_isr) =
+        (&cluster.cluster.kafka.brokers, cluster.workload.replication_factor, min_isr(cluster));
+    let more_replicas = || {
+        let mut all: Vec<_> =
+            (factor + 1..=brokers.len() as u16).take(3).map(|it| set("replication.factor", &it)).collect();
+        all.extend(brokers.iter().any(|it| it.config.rack.is_none()).then(|| vec![Change::Racks]));
+        all.extend(add_broker(cluster).map(|change| vec![change]));
+        all
+    };
+    let shorter = |key: &'static str| {
+        let now: u64 = cluster.setting_values().get(key)?.split(", ").filter_map(|value| value.parse().ok()).max()?;
+        let lower = (now / 2).min(max_outage.as_ms() / 2).max(SHORTEST_TIMEOUT_MS);
+        (lower < now).then(|| set(key, &lower))
+    };
+    let session = if cluster.is_kraft() { "broker.session.timeout.ms" } else { "zookeeper.session.timeout.ms" };
+    let mut all = Vec::new();
+    for cause in causes {
+        match cause {
+            CauseId::NoQuorum => {
+                all.extend([true, false].into_iter().filter_map(|moves| balance_voters(cluster, moves)));
+            }
+            CauseId::MinIsr => {
+                all.extend((1..min_isr).rev().map(|lower| set("min.insync.replicas", &lower)));
+                all.extend(more_replicas());
+            }
+            CauseId::NoReplica | CauseId::NoIsrCandidate | CauseId::ReplicasLost | CauseId::SingleInSyncReplica => {
+                all.extend((min_isr + 1 < factor.into()).then(|| set("min.insync.replicas", &(min_isr + 1))));
+                all.extend(more_replicas());
+            }
+            CauseId::AcksZero | CauseId::AcksOne if acks(cluster) != Acks::All => all.push(set("acks", &"all")),
+            CauseId::UncleanElection => all.push(set("unclean.leader.election.enable", &false)),
+            CauseId::Failover => all.extend(shorter(session)),
+            CauseId::IsrShrink => all.extend([session, "replica.lag.time.max.ms"].into_iter().filter_map(shorter)),
+            CauseId::StaleLeader | CauseId::Reconnect | CauseId::NetworkFault => {
+                all.extend(shorter("producer.request.timeout.ms"));
+            }
+            _ => {}
+        }
+    }
+    all
+}
+
+/// Id and host of each voter.
+fn voters(cluster: &Scenario) -> Vec<(i32, HostId)> {
+    match &cluster.cluster.kafka.quorum {
+        Some(quorum) => {
+            let votes = |it: &&Controller| quorum.initial.as_ref().is_none_or(|initial| initial.contains(&it.id));
+            quorum.controllers.iter().filter(votes).map(|it| (it.id.0, it.host)).collect()
+        }
+        None => cluster.cluster.zookeeper.servers.iter().map(|it| (it.sid.0.into(), it.host)).collect(),
+    }
+}
+
+/// The next `node.id` or `broker.id`.
+fn next_node_id(cluster: &Scenario) -> i32 {
+    let kafka = &cluster.cluster.kafka;
+    let controllers = kafka.quorum.iter().flat_map(|quorum| &quorum.controllers).map(|it| it.id.0);
+    kafka.brokers.iter().map(|it| it.id.0).chain(controllers).max().unwrap_or(0).saturating_add(1)
+}
+
+/// Changes after which no site holds half of the voters: additions, after `moves` of voters that have a host to themselves.
+fn balance_voters(cluster: &Scenario, moves: bool) -> Option<Vec<Change>> {
+    let (topology, deployment, mut voters) = (&cluster.topology, cluster.deployment(), voters(cluster));
+    let mut sites: Vec<&str> = server_sites(cluster).into_iter().map(|site| topology.site_name(site)).collect();
+    match sites.len() {
+        0 | 1 => return None,
+        2 => sites.push(WITNESS),
+        _ => {}
+    }
+    let count = |site: &&str| voters.iter().filter(|(_, host)| topology.site_name_of(*host) == *site).count();
+    let mut counts: Vec<usize> = sites.iter().map(count).collect();
+    let (prefix, mut id) = match cluster.is_kraft() {
+        true => ("controller", next_node_id(cluster)),
+        false => ("zk", voters.iter().map(|(id, _)| id + 1).max()?),
+    };
+    let mut changes = Vec::new();
+    while counts.iter().any(|count| count * 2 >= counts.iter().sum()) {
+        let fewest = (0..sites.len()).min_by_key(|index| counts[*index])?;
+        let most = (0..sites.len()).max_by_key(|index| counts[*index])?;
+        let site = sites[fewest].to_owned();
+        let is_movable = |(_, host): &(i32, HostId)| {
+            topology.site_name_of(*host) == sites[most] && deployment.on_host(*host).count() == 1
+        };
+        let is_useful = moves && counts[most] > counts[fewest] + 1 && counts.iter().sum::<usize>() % 2 == 1;
+        if let Some(index) = voters.iter().rposition(is_movable).filter(|_| is_useful) {
+            let (id, from) = voters.remove(index);
+            changes.push(Change::MoveVoter {
+                from: topology.host_name(from).to_owned(),
+                host: format!("{prefix}{id}.{site}"),
+                site,
+            });
+            counts[most] -= 1;
+        } else {
+            changes.push(Change::AddVoter { id, host: format!("{prefix}{id}.{site}"), site });
+            id = id.checked_add(1)?;
+        }
+        counts[fewest] += 1;
+    }
+    (!changes.is_empty()).then_some(changes)
+}
+
+/// A broker for the site with the fewest, if another site has more or every broker already holds a replica.
+fn add_broker(cluster: &Scenario) -> Option<Change> {
+    let mut counts: BTreeMap<SiteId, usize> = BTreeMap::new();
+    cluster.cluster.kafka.brokers.iter().for_each(|it| *counts.entry(site_of(cluster, it.host)).or_default() += 1);
+    let (site, fewest) = counts.iter().min_by_key(|(_, count)| **count)?;
+    let is_useful = *fewest < min_isr(cluster) as usize;
+    let (id, site) = (next_node_id(cluster), cluster.topology.site_name(*site).to_owned());
+    is_useful.then(|| Change::AddBroker { id, host: format!("kafka{id}.{site}"), site })
+}
+
+fn set_racks(cluster: &mut Scenario) -> Result<(), String> {
+    for broker in &mut cluster.cluster.kafka.brokers {
+        let site = cluster.topology.site_name_of(broker.host);
+        broker.config.set("broker.rack", site).map_err(|error| format!("{error:?}"))?;
+    }
+    Ok(())
+}
+
+fn spread(cluster: &mut Scenario) -> Result<(), String> {
+    let first = *server_sites(cluster).first().ok_or("no servers")?;
+    let zones = [first, find_or_add_site(cluster, "zone-2"), find_or_add_site(cluster, "zone-3")];
+    let brokers: Vec<HostId> = cluster.cluster.kafka.brokers.iter().map(|broker| broker.host).collect();
+    let others: Vec<HostId> =
+        voters(cluster).into_iter().map(|(_, host)| host).filter(|it| !brokers.contains(it)).collect();
+    for hosts in [brokers, others] {
+        for (host, zone) in hosts.into_iter().zip(zones.into_iter().cycle()) {
+            cluster.topology.hosts[usize::from(host.0)].site = zone;
+        }
+    }
+    set_racks(cluster)
+}
+
+/// A new site is as far from all others as the farthest two are apart.
+fn find_or_add_site(cluster: &mut Scenario, name: &str) -> SiteId {
+    let topology = &mut cluster.topology;
+    topology.site(name).unwrap_or_else(|| {
+        let delay = topology.links.iter().map(|link| link.netem.delay).max().unwrap_or(ZONE_DELAY);
+        let new = SiteId(topology.sites.len() as u16);
+        let pairs = topology.site_ids().flat_map(|other| [(other, new), (new, other)]);
+        topology.links.extend(pairs.map(|(from, to)| Link { from, to, netem: Netem::delay(delay) }));
+        topology.sites.push(name.to_owned());
+        new
+    })
+}

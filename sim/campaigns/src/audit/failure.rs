@@ -1,0 +1,175 @@
+//! The standard failures of a topology.
+
+use faultline_scenario::Scenario;
+use faultline_scenario::expect::Expect;
+use faultline_scenario::fault::{Fault, HostSelector, Place, ProcessSelector, Route, Unsynced};
+use faultline_scenario::netem::Netem;
+use faultline_scenario::scenario::Rollback;
+use faultline_scenario::schedule::Planned;
+use faultline_scenario::topology::{Host, SiteId};
+use faultline_scenario::wan::CUT_AT;
+use faultline_scenario::workload::ClientGroup;
+use faultline_types::id::HostId;
+use faultline_types::time::Span;
+use serde::Serialize;
+
+/// A failure lasts this much longer than the goal's longest outage, so that merely outlasting it does not meet the goal.
+const MARGIN: Span = Span::from_secs(30);
+/// Extra one-way latency of a slow site.
+const SLOW: Span = Span::from_ms(300);
+/// Time that a broker gets for a controlled shutdown, as in Kubernetes' default grace period.
+const GRACE: Span = Span::from_secs(30);
+/// Time between two restarts, besides the start-up: for the shutdown, and for rejoining the ISRs.
+const SETTLE: Span = Span::from_secs(40);
+
+/// A kind of standard failure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "cli", derive(clap::ValueEnum))]
+#[serde(rename_all = "kebab-case")]
+pub enum Kind {
+    /// All hosts of a site lose power permanently.
+    SiteLost,
+    /// A site is cut off from all others.
+    SiteIsolated,
+    /// The link between two of three or more sites is cut.
+    LinkCut,
+    /// A site's outgoing packets are dropped.
+    OneWayCut,
+    /// A site's links are 300 ms slower each way.
+    SlowSite,
+    /// The active controller is killed.
+    ControllerKilled,
+    /// A partition leader is killed.
+    BrokerKilled,
+    /// Each broker is restarted in turn.
+    RollingRestart,
+}
+
+/// A standard failure, ready to run.
+#[derive(Clone, Debug)]
+pub struct Failure {
+    /// Its kind.
+    pub kind: Kind,
+    /// Its name, such as `london lost`.
+    pub name: String,
+    /// The cluster under this failure and no other.
+    pub scenario: Scenario,
+    /// The site whose producers are cut off along with it.
+    pub isolated: Option<SiteId>,
+}
+
+/// The length of a temporary failure, given the goal's longest outage.
+pub fn length(max_outage: Span) -> Span {
+    max_outage.max(MARGIN) + MARGIN
+}
+
+/// The standard failures of a cluster.
+pub fn standard(cluster: &Scenario, max_outage: Span) -> Vec<Failure> {
+    let (cluster, length) = (without_faults(cluster), length(max_outage));
+    let (sites, topology) = (server_sites(&cluster), &cluster.topology);
+    let name = |site: &SiteId| topology.site_name(*site);
+    let mut all = Vec::new();
+    let mut add = |kind, name: String, faults: Vec<Planned>, isolated| {
+        let mut scenario = Scenario { name: format!("{}-{}", cluster.name, slug(&name)), ..cluster.clone() };
+        scenario.phases.faults = faults.iter().map(Planned::last_event).fold(CUT_AT + length, Span::max);
+        scenario.faults = faults;
+        all.push(Failure { kind, name, scenario, isolated });
+    };
+    let once = |fault| vec![Planned::new(CUT_AT, length, fault)];
+    let around = |site: &SiteId, both_ways| Route { from: vec![Place::Site(*site)], both_ways, ..Route::default() };
+    for site in &sites {
+        let crash = |host| Fault::HostCrash { host: HostSelector::Host(host), unsynced: Unsynced::default() };
+        let faults = topology.hosts_of(*site).map(|host| Planned::permanent(CUT_AT, crash(host)));
+        add(Kind::SiteLost, format!("{} lost", name(site)), faults.collect(), None);
+    }
+    if let [first, _, ..] = &sites[..] {
+        for site in &sites {
+            add(
+                Kind::SiteIsolated,
+                format!("{} isolated", name(site)),
+                once(Fault::cut(around(site, true))),
+                Some(*site),
+            );
+        }
+        // Between two sites, a link cut is the isolation of either.
+        for (index, a) in sites.iter().enumerate().filter(|_| sites.len() > 2) {
+            for b in &sites[index + 1..] {
+                let cut = Fault::cut(Route::between(Place::Site(*a), Place::Site(*b)));
+                add(Kind::LinkCut, format!("link {} / {} cut", name(a), name(b)), once(cut), None);
+            }
+        }
+        add(
+            Kind::OneWayCut,
+            format!("{} cut one way", name(first)),
+            once(Fault::cut(around(first, false))),
+            Some(*first),
+        );
+        let slow = Fault::Impair { route: around(first, true), netem: Netem::delay(SLOW) };
+        add(Kind::SlowSite, format!("{} slow", name(first)), once(slow), None);
+    }
+    add(
+        Kind::ControllerKilled,
+        "controller killed".to_owned(),
+        once(Fault::Kill { process: ProcessSelector::Controller }),
+        None,
+    );
+    let leader = ProcessSelector::LeaderOf(Default::default());
+    add(Kind::BrokerKilled, "broker killed".to_owned(), once(Fault::Kill { process: leader }), None);
+    let step = SETTLE + cluster.broker_restart_time().1;
+    let restart = |(index, broker): (u64, &faultline_scenario::cluster::Broker)| {
+        let fault = Fault::Restart { process: ProcessSelector::Broker(broker.id), grace: GRACE, delay: Span::ZERO };
+        Planned::new(CUT_AT + step * index, GRACE, fault)
+    };
+    add(
+        Kind::RollingRestart,
+        "rolling restart".to_owned(),
+        (0..).zip(&cluster.cluster.kafka.brokers).map(restart).collect(),
+        None,
+    );
+    all
+}
+
+/// The cluster without its faults and expectations, and with a producer in every site that has brokers.
+pub fn without_faults(cluster: &Scenario) -> Scenario {
+    let mut cluster = cluster.clone();
+    (cluster.faults, cluster.chaos, cluster.demonstrates) = (Vec::new(), None, None);
+    (cluster.expect, cluster.rollback) = (Expect::default(), Rollback::default());
+    for host in cluster.cluster.kafka.brokers.iter().map(|broker| broker.host).collect::<Vec<_>>() {
+        let (site, producers) = (site_of(&cluster, host), &cluster.workload.producers);
+        if let Some(first) =
+            producers.first().filter(|_| producers.iter().all(|it| site_of(&cluster, it.host) != site)).cloned()
+        {
+            let name = format!("app.{}", cluster.topology.site_name(site));
+            let host = add_host(&mut cluster, &name, site, first.host);
+            cluster.workload.producers.push(ClientGroup { host, count: 1, ..first });
+        }
+    }
+    cluster
+}
+
+/// Sites with a broker or a voter.
+pub(super) fn server_sites(cluster: &Scenario) -> Vec<SiteId> {
+    let deployment = cluster.deployment();
+    let has_server = |site: &SiteId| deployment.own().any(|it| it.is_server() && site_of(cluster, it.host) == *site);
+    cluster.topology.site_ids().filter(has_server).collect()
+}
+
+pub(super) fn site_of(cluster: &Scenario, host: HostId) -> SiteId {
+    cluster.topology.hosts[usize::from(host.0)].site
+}
+
+/// Adds a host with the hardware of `like`.
+pub(super) fn add_host(cluster: &mut Scenario, name: &str, site: SiteId, like: HostId) -> HostId {
+    let topology = &mut cluster.topology;
+    let mut name = name.to_owned();
+    while topology.host(&name).is_some() {
+        name.insert_str(0, "new-");
+    }
+    topology.hosts.push(Host { name, site, ..topology.hosts[usize::from(like.0)].clone() });
+    HostId((topology.hosts.len() - 1) as u16)
+}
+
+/// A failure's name as one word, such as `london-lost`.
+pub fn slug(name: &str) -> String {
+    name.split([' ', '/']).filter(|word| !word.is_empty()).collect::<Vec<_>>().join("-")
+}

@@ -1,0 +1,186 @@
+//! The audit of a cluster: its standard failures over several seeds, and the smallest changes that meet a goal.
+//!
+//! [`failure`] derives the failures from the topology, [`change`] proposes changes for a cause, and [`search`] simulates them.
+
+pub mod change;
+pub mod failure;
+pub mod search;
+
+use std::ops::Range;
+
+use faultline_analysis::story::phases::Phase;
+use faultline_report::report::answer::{Answer, Metrics, NamedCause, Status};
+use faultline_run::run::Run;
+use faultline_scenario::Scenario;
+use faultline_scenario::schedule::Schedule;
+use faultline_types::time::Span;
+use serde::Serialize;
+
+use self::failure::{Failure, Kind};
+
+/// The failures that a cluster must survive, and the limits within which it must.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Goal {
+    /// Kinds of failure.
+    pub survive: Vec<Kind>,
+    /// Longest write outage. Producers in an isolated site are exempt: no cluster can serve them.
+    #[serde(rename = "max_outage_ns")]
+    pub max_outage: Span,
+    /// Most acknowledged records lost.
+    pub max_lost: u64,
+}
+
+/// The result of one failure with one seed.
+#[derive(Clone, Debug)]
+pub struct Trial {
+    metrics: Metrics,
+    /// Write outage of the producers that the goal covers.
+    covered_outage: Span,
+    never_resumed: bool,
+    /// Median write latency before the failure.
+    latency: Span,
+}
+
+/// The worst results of one failure over all seeds.
+#[derive(Clone, Debug, Serialize)]
+pub struct Outcome {
+    /// Kind of the failure.
+    pub kind: Kind,
+    /// Its name, such as `london lost`.
+    pub failure: String,
+    /// The worst verdict.
+    pub status: Status,
+    /// The worst effect of the worst seed.
+    pub headline: String,
+    /// The seed with the worst result.
+    pub worst_seed: u64,
+    /// The longest write outage; `None` if writes did not resume.
+    pub write_outage_ns: Option<Span>,
+    /// The longest write outage of producers outside an isolated site.
+    pub covered_outage_ns: Span,
+    /// The most acknowledged records lost.
+    pub lost_records: u64,
+    /// The most failed sends.
+    pub failed_sends: u64,
+    /// The longest split brain.
+    pub split_brain_ns: Span,
+    /// The lowest share of records acknowledged within 1 s, in parts per million.
+    pub availability_ppm: Option<u64>,
+    /// The longest recovery; `None` if a run did not recover.
+    pub recovery_ns: Option<Span>,
+    /// The highest median write latency before the failure.
+    pub latency_ns: Span,
+    /// Whether every seed met the goal; `None` if the goal does not cover this failure.
+    pub meets_goal: Option<bool>,
+    /// One cause of each kind, those of the worst seed first.
+    pub causes: Vec<NamedCause>,
+}
+
+/// The audit was interrupted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Interrupted;
+
+/// Runs a task for each number below a count, perhaps in parallel, and returns the results in order.
+pub type Executor<'a> = &'a dyn Fn(u64, &(dyn Fn(u64) -> Trial + Sync)) -> Result<Vec<Trial>, Interrupted>;
+
+/// The goal and the seeds, which are the same for every variant of the cluster.
+pub struct Audit<'a> {
+    /// The goal.
+    pub goal: &'a Goal,
+    /// Seeds for each failure; not empty.
+    pub seeds: Range<u64>,
+    /// Runs the trials.
+    pub executor: Executor<'a>,
+}
+
+impl Audit<'_> {
+    /// Runs every standard failure of a cluster.
+    ///
+    /// # Errors
+    /// The executor was interrupted.
+    pub fn matrix(&self, cluster: &Scenario) -> Result<Vec<Outcome>, Interrupted> {
+        self.run(&failure::standard(cluster, self.goal.max_outage), self.seeds.clone())
+    }
+
+    fn run(&self, failures: &[Failure], seeds: Range<u64>) -> Result<Vec<Outcome>, Interrupted> {
+        let each = seeds.end - seeds.start;
+        let task = |index: u64| trial(&failures[(index / each) as usize], seeds.start + index % each);
+        let trials = (self.executor)(failures.len() as u64 * each, &task)?;
+        let outcome = |(failure, trials)| self.outcome(failure, trials, seeds.start);
+        Ok(failures.iter().zip(trials.chunks(each as usize)).map(outcome).collect())
+    }
+
+    fn outcome(&self, failure: &Failure, trials: &[Trial], first_seed: u64) -> Outcome {
+        let goal = self.goal;
+        let meets = |it: &Trial| {
+            it.metrics.recovered && it.covered_outage <= goal.max_outage && it.metrics.lost_records <= goal.max_lost
+        };
+        let badness = |it: &Trial| {
+            (it.metrics.status, it.metrics.lost_records, !it.metrics.recovered, it.metrics.write_outage_ns)
+        };
+        let (index, worst) =
+            trials.iter().enumerate().rev().max_by_key(|(_, it)| badness(it)).expect("an audit has a seed");
+        let mut causes: Vec<NamedCause> = Vec::new();
+        for cause in [worst].into_iter().chain(trials).flat_map(|trial| &trial.metrics.causes) {
+            causes.extend(causes.iter().all(|known| known.id != cause.id).then(|| cause.clone()));
+        }
+        let longest = |of: fn(&Trial) -> Span| trials.iter().map(of).max().unwrap_or_default();
+        let most = |of: fn(&Trial) -> u64| trials.iter().map(of).max().unwrap_or_default();
+        Outcome {
+            kind: failure.kind,
+            failure: failure.name.clone(),
+            status: worst.metrics.status,
+            headline: worst.metrics.headline.clone(),
+            worst_seed: first_seed + index as u64,
+            write_outage_ns: trials
+                .iter()
+                .all(|it| !it.never_resumed)
+                .then(|| longest(|it| it.metrics.write_outage_ns)),
+            covered_outage_ns: longest(|it| it.covered_outage),
+            lost_records: most(|it| it.metrics.lost_records),
+            failed_sends: most(|it| it.metrics.failed_sends),
+            split_brain_ns: longest(|it| it.metrics.split_brain_ns),
+            availability_ppm: trials.iter().filter_map(|it| it.metrics.availability_ppm).min(),
+            recovery_ns: trials.iter().try_fold(Span::ZERO, |most, it| Some(most.max(it.metrics.recovery_ns?))),
+            latency_ns: longest(|it| it.latency),
+            meets_goal: goal.survive.contains(&failure.kind).then(|| trials.iter().all(meets)),
+            causes,
+        }
+    }
+}
+
+fn trial(failure: &Failure, seed: u64) -> Trial {
+    let scenario = &failure.scenario;
+    let (_, answer) =
+        Answer::of_run(Run::new(scenario.clone(), seed, &Schedule::draw(scenario, seed)).beyond_violations());
+    let (impact, deployment) = (&answer.impact, scenario.deployment());
+    let site = |producer| deployment.process(producer).map(|it| scenario.topology.hosts[usize::from(it.host.0)].site);
+    let covered = impact
+        .write_stalls
+        .iter()
+        .filter(|stall| failure.isolated.is_none() || site(stall.producer) != failure.isolated);
+    let before = impact.summary.phases.iter().find(|phase| phase.phase == Phase::Before);
+    let metrics = answer.metrics();
+    Trial {
+        covered_outage: covered.map(|stall| stall.duration()).fold(impact.longest_without_producer(), Span::max),
+        never_resumed: !metrics.recovered
+            && (impact.worst_stall().is_some_and(|it| !it.resumed) || !impact.no_producer.is_empty()),
+        latency: before.map_or(Span::ZERO, |phase| phase.latency_p50_ns),
+        metrics,
+    }
+}
+
+/// Checks that a scenario can be audited.
+///
+/// # Errors
+/// It has several clusters, no broker or no producer.
+pub fn check(scenario: &Scenario) -> Result<(), &'static str> {
+    match scenario {
+        _ if !scenario.others.is_empty() => {
+            Err("it has several clusters; audit each by itself, and use `sim dr` for failover between them")
+        }
+        _ if !scenario.cluster.has_kafka() => Err("it has no Kafka brokers"),
+        _ if scenario.workload.producer_count() == 0 => Err("it has no producer, so no outage could be measured"),
+        _ => Ok(()),
+    }
+}

@@ -1,0 +1,90 @@
+//! Best-first search for the cheapest changes that meet the goal. The causes of each miss decide what is tried next.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_analysis::impact::CauseId;
+use faultline_scenario::Scenario;
+
+use super::change::{Change, proposals};
+use super::{Audit, Interrupted, Outcome, failure};
+
+/// Most variants of a cluster that one search simulates.
+pub const MOST_CANDIDATES: usize = 40;
+
+/// Changes that were simulated and met the goal.
+#[derive(Clone, Debug)]
+pub struct Recommendation {
+    /// The changes, in the order in which they were applied.
+    pub changes: Vec<Change>,
+    /// The changed cluster.
+    pub cluster: Scenario,
+    /// Its results under all standard failures, on the same seeds.
+    pub matrix: Vec<Outcome>,
+}
+
+/// The result of a search.
+#[derive(Clone, Debug, Default)]
+pub struct Search {
+    /// The cheapest changes found.
+    pub recommendation: Option<Recommendation>,
+    /// Number of variants that were simulated.
+    pub tried: usize,
+    /// Whether it stopped at [`MOST_CANDIDATES`] with candidates left.
+    pub hit_limit: bool,
+}
+
+/// Whether every failure that the goal covers met it.
+pub fn meets_goal(matrix: &[Outcome]) -> bool {
+    matrix.iter().all(|outcome| outcome.meets_goal != Some(false))
+}
+
+impl Audit<'_> {
+    /// Searches for changes to a cluster whose results are `matrix`. A cluster that meets the goal gets none.
+    ///
+    /// # Errors
+    /// The executor was interrupted.
+    pub fn search(&self, cluster: &Scenario, matrix: &[Outcome]) -> Result<Search, Interrupted> {
+        let (mut search, mut seen) = (Search::default(), BTreeSet::from([cluster.to_yaml()]));
+        let mut queue: BTreeMap<(u32, usize), (Vec<Change>, Scenario)> = BTreeMap::new();
+        let (mut changes, mut current, mut outcomes) = (Vec::new(), cluster.clone(), matrix.to_vec());
+        loop {
+            for more in proposals(&current, &causes(&outcomes), self.goal.max_outage) {
+                // An invalid combination, such as a timeout below its heartbeat interval, is no candidate.
+                let Ok(next) = more.iter().try_fold(current.clone(), |it, change| change.apply(&it)) else { continue };
+                if seen.insert(next.to_yaml()) {
+                    let all = combine(&changes, more);
+                    queue.insert((all.iter().map(Change::cost).sum(), seen.len()), (all, next));
+                }
+            }
+            search.hit_limit = search.tried == MOST_CANDIDATES && !queue.is_empty();
+            let Some((_, next)) = queue.pop_first().filter(|_| !search.hit_limit) else { return Ok(search) };
+            (changes, current) = next;
+            search.tried += 1;
+            let mut covered = failure::standard(&current, self.goal.max_outage);
+            covered.retain(|failure| self.goal.survive.contains(&failure.kind));
+            // Most candidates miss on any seed, so one is tried first.
+            outcomes = self.run(&covered, self.seeds.start..self.seeds.start + 1)?;
+            if meets_goal(&outcomes) {
+                outcomes = self.matrix(&current)?;
+            }
+            if meets_goal(&outcomes) {
+                let recommendation = Recommendation { changes, cluster: current, matrix: outcomes };
+                return Ok(Search { recommendation: Some(recommendation), ..search });
+            }
+        }
+    }
+}
+
+/// Causes of the failures that missed the goal.
+fn causes(outcomes: &[Outcome]) -> Vec<CauseId> {
+    let missed = || outcomes.iter().filter(|outcome| outcome.meets_goal == Some(false)).flat_map(|it| &it.causes);
+    CauseId::ALL.iter().copied().filter(|id| missed().any(|cause| cause.id == id.word())).collect()
+}
+
+/// A later value of a setting replaces an earlier one.
+fn combine(changes: &[Change], more: Vec<Change>) -> Vec<Change> {
+    let key = |change: &Change| if let Change::Setting { key, .. } = change { Some(*key) } else { None };
+    let is_kept = |change: &&Change| key(change).is_none() || more.iter().all(|other| key(other) != key(change));
+    let kept: Vec<Change> = changes.iter().filter(is_kept).cloned().collect();
+    [kept, more].concat()
+}

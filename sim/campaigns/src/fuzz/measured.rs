@@ -1,0 +1,126 @@
+//! A runner that also measures the impact on clients, and the distribution of that impact over a campaign.
+
+use std::collections::BTreeMap;
+use std::ops::ControlFlow;
+use std::sync::Arc;
+
+use faultline_analysis::impact::Recorder;
+use faultline_engine::kernel::Observer;
+use faultline_record::record::Checkpoint;
+use faultline_report::report::answer::{Answer, Metrics};
+use faultline_run::run::Finished;
+use faultline_scenario::Scenario;
+use faultline_scenario::swarm::Case;
+use faultline_types::observation::Observed;
+use serde::Serialize;
+
+use super::case::Runner;
+
+/// Adds [`Metrics`] to the results of another runner, if `enabled`. Measuring costs time, which a search for violations can save.
+#[derive(Clone, Copy, Debug)]
+pub struct Measured<R> {
+    /// The runner.
+    pub inner: R,
+    /// Whether to measure.
+    pub enabled: bool,
+}
+
+impl<R: Runner> Runner for Measured<R> {
+    /// The inner world, with a recorder that has observed its warm-up.
+    type World = (R::World, Option<Recorder>);
+
+    fn start_up(&self, scenario: &Arc<Scenario>, seed: u64, watcher: &mut impl Observer) -> Self::World {
+        let mut recorder = self.enabled.then(|| Recorder::new(scenario));
+        let world = self.inner.start_up(scenario, seed, &mut |seen: &Observed| {
+            recorder.iter_mut().for_each(|recorder| recorder.observe(seen));
+            watcher.observe(seen);
+        });
+        (world, recorder)
+    }
+
+    fn run(
+        &self,
+        (world, _): &Self::World,
+        case: &Case,
+        watcher: &mut impl Observer,
+        on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
+    ) -> Finished {
+        self.inner.run(world, case, watcher, on_checkpoint)
+    }
+
+    fn run_measured(
+        &self,
+        (world, recorder): &Self::World,
+        case: &Case,
+        watcher: &mut impl Observer,
+        on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
+    ) -> (Finished, Option<Metrics>) {
+        let Some(mut recorder) = recorder.clone() else {
+            return (self.inner.run(world, case, watcher, on_checkpoint), None);
+        };
+        let mut is_first = true;
+        let mut both = |seen: &Observed| {
+            // A world whose warm-up failed is run again from its beginning.
+            if std::mem::take(&mut is_first)
+                && seen.at.since(faultline_types::time::Instant::ZERO) < case.scenario.phases.warm_up
+            {
+                recorder = Recorder::new(&case.scenario);
+            }
+            recorder.observe(seen);
+            watcher.observe(seen);
+        };
+        let finished = self.inner.run(world, case, &mut both, on_checkpoint);
+        let metrics = Answer::new(&case.scenario, &finished, recorder).metrics();
+        (finished, Some(metrics))
+    }
+}
+
+/// Minimum, median and maximum of one metric over several runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct Spread {
+    /// The lowest value.
+    pub min: u64,
+    /// The median; of two middle values, the higher.
+    pub median: u64,
+    /// The highest value.
+    pub max: u64,
+    /// The smallest seed with the worst value.
+    pub worst_seed: u64,
+}
+
+impl Spread {
+    /// The spread of values by ascending seed; `None` if there are none.
+    pub fn of(values: impl IntoIterator<Item = (u64, u64)>, higher_is_worse: bool) -> Option<Self> {
+        let mut values: Vec<(u64, u64)> = values.into_iter().collect();
+        values.sort_by_key(|(_, value)| *value);
+        let (min, median, max) = (values.first()?.1, values[values.len() / 2].1, values.last()?.1);
+        let worst = if higher_is_worse { max } else { min };
+        let (worst_seed, _) = *values.iter().find(|(_, value)| *value == worst)?;
+        Some(Self { min, median, max, worst_seed })
+    }
+}
+
+/// Each kind of cause with its number of runs and its sentence in the first of them, the commonest first.
+pub fn causes<'a>(runs: impl IntoIterator<Item = &'a Metrics>) -> Vec<(&'a str, u64, &'a str)> {
+    let mut kinds: Vec<(&str, u64, &str)> = Vec::new();
+    for run in runs {
+        let distinct: BTreeMap<&str, usize> =
+            run.causes.iter().enumerate().rev().map(|(index, it)| (&*it.id, index)).collect();
+        for (_, cause) in run.causes.iter().enumerate().filter(|(index, it)| distinct[&*it.id] == *index) {
+            match kinds.iter_mut().find(|(id, ..)| *id == cause.id) {
+                Some((_, runs, _)) => *runs += 1,
+                None => kinds.push((&cause.id, 1, &cause.text)),
+            }
+        }
+    }
+    kinds.sort_by_key(|(_, runs, _)| std::cmp::Reverse(*runs));
+    kinds
+}
+
+#[test]
+fn the_worst_seed_is_the_smallest_one_with_the_worst_value() {
+    let values = [(3, 10), (4, 70), (5, 70), (6, 20), (7, 10)];
+    assert_eq!(Spread::of(values, true), Some(Spread { min: 10, median: 20, max: 70, worst_seed: 4 }));
+    assert_eq!(Spread::of(values, false).map(|spread| spread.worst_seed), Some(3));
+    assert_eq!(Spread::of([], true), None);
+}

@@ -1,0 +1,55 @@
+//! What the process takes of the machine.
+
+use faultline_scenario::Scenario;
+use faultline_scenario::workload::Workload;
+use faultline_types::time::Span;
+
+/// What brokers, clients and laws keep of a record: measured, of `stretch-cluster` with 200 records a second.
+const RECORD_BYTES: u64 = 500;
+/// What brokers, clients and laws keep of a replica without records: measured, of `stretch-cluster` with 1,000 and 5,000 partitions.
+const REPLICA_BYTES: u64 = 4_000;
+
+/// Roughly how much memory a run of the scenario takes for its partitions and their records, in bytes.
+pub fn estimate(scenario: &Scenario) -> u64 {
+    let phases = &scenario.phases;
+    let seconds = (phases.warm_up + phases.faults + phases.quiet_hold).as_ns() / Span::from_secs(1).as_ns();
+    let all = scenario.others.iter().map(|other| (&other.cluster, &other.workload));
+    let all = all.chain([(&scenario.cluster, &scenario.workload)]).filter(|(cluster, _)| cluster.has_kafka());
+    all.map(|(_, workload)| of_cluster(workload, seconds)).fold(0, u64::saturating_add)
+}
+
+fn of_cluster(workload: &Workload, seconds: u64) -> u64 {
+    let records = seconds.saturating_mul(workload.records_per_second.into());
+    let partitions = u64::from(workload.topics) * u64::from(workload.partitions);
+    let replicas = partitions.saturating_mul(workload.replication_factor.into());
+    records.saturating_mul(RECORD_BYTES).saturating_add(replicas.saturating_mul(REPLICA_BYTES))
+}
+
+/// The memory that new work can have without swapping, in bytes; `None` where the system does not tell.
+pub fn available() -> Option<u64> {
+    kilobytes("/proc/meminfo", "MemAvailable:")
+}
+
+/// The most memory that this process ever had resident, in bytes; `None` where the system does not tell.
+pub fn peak() -> Option<u64> {
+    kilobytes("/proc/self/status", "VmHWM:")
+}
+
+/// A figure of the kernel's that is written in kB, in bytes.
+fn kilobytes(file: &str, name: &str) -> Option<u64> {
+    let text = std::fs::read_to_string(file).ok()?;
+    let line = text.lines().find_map(|line| line.strip_prefix(name))?;
+    let kilobytes: u64 = line.trim().strip_suffix("kB")?.trim().parse().ok()?;
+    Some(kilobytes * 1024)
+}
+
+#[test]
+fn a_month_of_records_and_millions_of_partitions_take_hundreds_of_gigabytes_and_five_minutes_next_to_nothing() {
+    let mut scenario = faultline_scenario::library::find("stretch-cluster").unwrap().scenario().unwrap();
+    assert_eq!(estimate(&scenario), 360 * 200 * 500 + 100 * 4 * 4_000);
+    let mut wide = scenario.clone();
+    (wide.workload.topics, wide.workload.partitions) = (2_000, 10_000);
+    assert!(estimate(&wide) > 200_000_000_000);
+    scenario.phases.faults = Span::from_secs(744 * 3600);
+    assert!(estimate(&scenario) > 200_000_000_000);
+}

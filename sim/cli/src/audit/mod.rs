@@ -1,0 +1,205 @@
+//! `sim audit`: the standard failures of a cluster, and verified changes that meet a goal.
+
+mod edits;
+mod render;
+
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use faultline_campaigns::audit::failure::{self, Kind};
+use faultline_campaigns::audit::search::meets_goal;
+use faultline_campaigns::audit::{self, Audit, Goal, Interrupted, Outcome, Trial};
+use faultline_report::page::Command;
+use faultline_report::report::answer::Status;
+use faultline_report::report::command::command;
+use faultline_scenario::Scenario;
+use faultline_types::time::Span;
+
+use self::render::Findings;
+use super::args::Format;
+use super::campaign::{self, Work};
+use super::changes::{Changes, seeds_up_to};
+use super::cluster::{self, ClusterArgs};
+use super::{Exit, Failure, gate, input, output, plan, repeat};
+
+/// Most seeds per failure.
+const MOST_SEEDS: u64 = 1_000;
+/// Longest outage that a goal may allow. Every failure is simulated for longer than that.
+const LONGEST_GOAL: Span = Span::from_secs(3_600);
+/// Partitions per broker in the default workload, so that every broker leads and follows.
+const PARTITIONS_PER_BROKER: usize = 2;
+
+/// `sim audit`.
+#[derive(Debug, Args)]
+pub struct AuditArgs {
+    /// A built-in scenario or a scenario file. Its cluster and clients are audited; its faults and expectations are not used.
+    #[arg(required_unless_present_any = ["cluster", "server_properties"])]
+    pub scenario: Option<String>,
+    /// Seeds `A..B` for each failure, B excluded.
+    #[arg(long, default_value = "0..3", value_parser = |text: &str| seeds_up_to(text, MOST_SEEDS))]
+    pub seeds: (u64, u64),
+    /// Runs at a time; 0 is one per core.
+    #[arg(long, default_value_t = 0)]
+    pub jobs: usize,
+    /// Output format.
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    pub format: Format,
+    /// Also write the audit as an HTML file.
+    #[arg(long, value_name = "FILE")]
+    pub page: Option<PathBuf>,
+    /// Write the recommended cluster as a scenario file.
+    #[arg(long, short, visible_alias = "output", value_name = "FILE")]
+    pub out: Option<PathBuf>,
+    /// Run nothing: print one failure, such as `london-lost`, as a scenario file for `sim run -`.
+    #[arg(long, value_name = "FAILURE")]
+    pub show: Option<String>,
+    /// The failures that the cluster must survive.
+    #[arg(
+        long,
+        value_enum,
+        value_name = "KIND",
+        value_delimiter = ',',
+        default_value = "site-lost",
+        help_heading = "Goal"
+    )]
+    pub survive: Vec<Kind>,
+    /// Time within which writes must be back.
+    #[arg(long, value_name = "SPAN", default_value = "60s", value_parser = gate::span, help_heading = "Goal")]
+    pub max_outage: Span,
+    /// Most acknowledged records that may be lost.
+    #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Goal")]
+    pub max_lost: u64,
+    /// Exit with status 1 if the cluster misses the goal.
+    #[arg(long, help_heading = "Goal")]
+    pub check: bool,
+    /// Or an operator's own files.
+    #[command(flatten)]
+    pub cluster: ClusterArgs,
+    /// Changes to the workload.
+    #[command(flatten)]
+    pub changes: Changes,
+}
+
+/// Audits a cluster.
+///
+/// # Errors
+/// The input is bad, or the output cannot be written.
+pub(super) fn audit(args: &AuditArgs) -> Result<Exit, Failure> {
+    let chosen = args.cluster.choose(args.scenario.as_deref(), "stretch-cluster")?;
+    let cluster = prepare(chosen.scenario, args)?;
+    let goal = Goal { survive: args.survive.clone(), max_outage: args.max_outage, max_lost: args.max_lost };
+    let failures = failure::standard(&cluster, goal.max_outage);
+    if let Some(wanted) = &args.show {
+        let names: Vec<String> = failures.iter().map(|it| failure::slug(&it.name)).collect();
+        let index = names.iter().position(|name| name == wanted);
+        let index =
+            index.ok_or_else(|| Failure::Input(format!("--show {wanted}: expected one of {}", names.join(", "))))?;
+        write!(output::stdout(), "{}", failures[index].scenario.to_yaml())?;
+        return Ok(Exit::Clean);
+    }
+    if !failures.iter().any(|failure| goal.survive.contains(&failure.kind)) {
+        return Err(Failure::Input(
+            "--survive: this cluster has too few sites for such a failure; --sites 3 spreads it".to_owned(),
+        ));
+    }
+    for failure in &failures {
+        plan::check_memory(&failure.scenario, u64::MAX, campaign::threads(args.jobs))?;
+    }
+    let work = Work::new(failures.len() as u64 * (args.seeds.1 - args.seeds.0), args.jobs)?;
+    let executor = |count: u64, task: &(dyn Fn(u64) -> Trial + Sync)| {
+        work.expect(count);
+        let trials = work.map(0..count, task);
+        if trials.len() as u64 == count { Ok(trials.into_values().collect()) } else { Err(Interrupted) }
+    };
+    let audit = Audit { goal: &goal, seeds: args.seeds.0..args.seeds.1, executor: &executor };
+    let result = audit.matrix(&cluster).and_then(|matrix| Ok((audit.search(&cluster, &matrix)?, matrix)));
+    work.end();
+    let Ok((search, matrix)) = result else { return Ok(Exit::Interrupted) };
+
+    let files = read_files(args)?;
+    let edits = search.recommendation.as_ref().map(|found| edits::of(&cluster, found, &files)).unwrap_or_default();
+    let commands = follow_up(&chosen.words, &matrix);
+    let findings = Findings {
+        cluster: &cluster,
+        goal: &goal,
+        seeds: args.seeds,
+        matrix: &matrix,
+        search: &search,
+        edits: &edits,
+        remarks: &chosen.remarks,
+        commands,
+    };
+    let mut out = output::report(args.format);
+    match args.format {
+        Format::Text => write!(out, "{}", findings.text())?,
+        Format::Json => {
+            chosen.remarks.iter().for_each(output::say);
+            findings.json().iter().try_for_each(|line| writeln!(out, "{line}"))?;
+        }
+    }
+    out.flush()?;
+    let page = output::page(args.page.as_deref(), || findings.page());
+    let recommended = search.recommendation.as_ref().map_or(&cluster, |found| &found.cluster);
+    let written = args.out.as_deref().map_or(Ok(()), |path| {
+        faultline_record::file::write_whole(path, recommended.to_yaml().as_bytes())
+            .map_err(|error| Failure::Input(error.to_string()))
+    });
+    let has_failed = matrix.iter().any(|outcome| outcome.status == Status::Fail) || args.check && !meets_goal(&matrix);
+    Ok((if has_failed { Exit::Broken } else { Exit::Clean })
+        .despite([page, written].into_iter().filter_map(Result::err)))
+}
+
+/// The cluster with a workload that is just large enough: every producer writes to every partition once a second.
+fn prepare(scenario: Scenario, args: &AuditArgs) -> Result<Scenario, Failure> {
+    audit::check(&scenario).map_err(|why| Failure::Input(format!("{} cannot be audited: {why}", scenario.name)))?;
+    if args.changes.duration.is_some() {
+        return Err(Failure::Input(
+            "--duration: the failures of an audit last as long as --max-outage requires".to_owned(),
+        ));
+    }
+    if args.max_outage > LONGEST_GOAL {
+        return Err(Failure::Input("--max-outage: expected at most 1h".to_owned()));
+    }
+    let mut cluster = failure::without_faults(&scenario);
+    let partitions = u16::try_from(cluster.cluster.kafka.brokers.len() * PARTITIONS_PER_BROKER).unwrap_or(u16::MAX);
+    let (topics, partitions) = (args.changes.topics.unwrap_or(1), args.changes.partitions.unwrap_or(partitions));
+    let rate = cluster.workload.producer_count().saturating_mul(u32::from(topics) * u32::from(partitions));
+    let changes = Changes {
+        topics: Some(topics),
+        partitions: Some(partitions),
+        rate: args.changes.rate.or(Some(rate)),
+        ..args.changes.clone()
+    };
+    plan::change(&mut cluster, &changes)?;
+    Ok(cluster)
+}
+
+/// Path and content of the files that describe the cluster.
+fn read_files(args: &AuditArgs) -> Result<Vec<(String, String)>, Failure> {
+    let ClusterArgs { cluster, server_properties, zoo_cfg, .. } = &args.cluster;
+    let scenario = args.scenario.iter().filter(|name| Path::new(name).is_file());
+    let mut files = Vec::new();
+    for pattern in cluster.iter().chain(server_properties).chain(zoo_cfg).chain(scenario) {
+        for path in cluster::expand(pattern)? {
+            for path in if path.is_dir() { cluster::within(&path).unwrap_or_default() } else { vec![path] } {
+                // A file that is no text, such as a key store, has no line to edit.
+                files.extend(input::read_properties(&path).ok().map(|text| (path.display().to_string(), text)));
+            }
+        }
+    }
+    Ok(files)
+}
+
+/// The command that runs the first missed failure, or else the worst one, with its timeline.
+fn follow_up(chosen: &[String], matrix: &[Outcome]) -> Vec<Command> {
+    let worst = matrix.iter().rev().max_by_key(|outcome| (outcome.meets_goal == Some(false), outcome.status));
+    let same = [vec!["audit".to_owned()], chosen.to_vec(), repeat::options::<Changes>(&[])].concat();
+    let limit = repeat::options::<gate::GateArgs>(&["max_lost"]);
+    let timeline = |outcome: &Outcome| {
+        let show = [same.clone(), limit.clone(), vec!["--show".to_owned(), failure::slug(&outcome.failure)]].concat();
+        Command { what: "see the timeline", text: repeat::piped(&show, outcome.worst_seed) }
+    };
+    let stricter = [same.clone(), ["--survive", "site-lost,site-isolated,link-cut"].map(str::to_owned).into()].concat();
+    worst.map(timeline).into_iter().chain([Command { what: "a stricter goal", text: command(&stricter) }]).collect()
+}

@@ -1,0 +1,165 @@
+//! Tests of real runs against simulated ones that are valid for a single real run.
+//!
+//! The simulated runs are a prediction, and a real result disagrees if it is outside of it: an outcome that no seed has, or a number
+//! beyond their range by more than the tolerance. A significance level alone would not do, since one run against `n` seeds never
+//! gives a p-value below `1 / (n + 1)`. With enough runs, a result inside the range disagrees too if it is significant.
+
+use std::collections::BTreeSet;
+
+use faultline_invariants::Law;
+use faultline_studies::fidelity::compare::{Finding, Sample};
+use faultline_studies::fidelity::exact;
+
+use super::measures::{Measures, Metric};
+
+/// Significance level for results inside the simulated range.
+pub(super) const SIGNIFICANCE: f64 = 0.01;
+/// Tolerance as a share of the real value: real hosts have other work to do as well.
+const SHARE: f64 = 0.1;
+/// Least tolerance of times. Recovery is sampled once a second.
+const SECONDS: f64 = 1.0;
+/// Least tolerance of counts.
+const COUNT: f64 = 2.0;
+
+/// Returns a row for every invariant that any run violated, and for every metric that is not 0 in all runs.
+pub(super) fn findings(real: &[Measures], simulated: &[Measures]) -> Vec<Finding> {
+    let all = || real.iter().chain(simulated);
+    let laws: BTreeSet<Law> = all().flat_map(|run| run.violated.iter().copied()).collect();
+    let metrics: BTreeSet<Metric> = all().flat_map(Measures::metrics).collect();
+    let invariants = laws.into_iter().map(|law| of_invariant(law, real, simulated));
+    invariants.chain(metrics.into_iter().filter_map(|metric| of_metric(metric, real, simulated))).collect()
+}
+
+/// Result of a test: its p-value, and the reason if the real runs disagree.
+struct Test {
+    p: f64,
+    disagreement: Option<&'static str>,
+}
+
+impl Test {
+    fn new(p: f64, is_outside: bool, outside: &'static str) -> Self {
+        let unlikely = (p < SIGNIFICANCE).then_some("rare in simulated runs");
+        Self { p, disagreement: is_outside.then_some(outside).or(unlikely) }
+    }
+
+    /// Tests an event that occurred in the first number of runs and not in the second.
+    fn of_event(real: [u64; 2], simulated: [u64; 2]) -> Self {
+        let is_outside = real.iter().zip(simulated).any(|(real, simulated)| *real > 0 && simulated == 0);
+        Self::new(exact::p_value(&real, &simulated), is_outside, "no simulated run has this outcome")
+    }
+
+    /// Tests the rank of the real value among the simulated ones; of several real values, that of the middle one.
+    fn of_values(real: &[f64], simulated: &[f64], least_tolerance: f64) -> Self {
+        let mut real = real.to_vec();
+        real.sort_by(f64::total_cmp);
+        // Of two middle values, each side takes the one that is nearer to the other side.
+        let (upper, lower) = (real[real.len() / 2], real[(real.len() - 1) / 2]);
+        let tolerance = |value: f64| least_tolerance.max(SHARE * value);
+        let below = simulated.iter().filter(|value| **value <= upper + tolerance(upper)).count();
+        let above = simulated.iter().filter(|value| **value >= lower - tolerance(lower)).count();
+        let beyond = below.min(above);
+        let p = exact::rank_p_value(real.len(), simulated.len(), beyond);
+        Self::new(p, beyond == 0, "outside the simulated range")
+    }
+
+    fn finding(self, metric: String, real: String, simulated: String) -> Finding {
+        let p = if self.p < 0.001 { "p < 0.001".to_owned() } else { format!("p = {:.3}", self.p) };
+        let remark = self.disagreement.map_or_else(String::new, |why| format!("{why} ({p})"));
+        Finding { metric, real, simulated, agree: self.disagreement.is_none(), remark, p: Some(self.p) }
+    }
+}
+
+fn split(count: usize, runs: &[Measures]) -> [u64; 2] {
+    [count as u64, (runs.len() - count) as u64]
+}
+
+fn of_invariant(law: Law, real: &[Measures], simulated: &[Measures]) -> Finding {
+    let count = |runs: &[Measures]| split(runs.iter().filter(|run| run.violated.contains(&law)).count(), runs);
+    let (real, simulated) = (count(real), count(simulated));
+    let text = |[violated, passed]: [u64; 2]| format!("{violated} of {}", violated + passed);
+    Test::of_event(real, simulated).finding(format!("{} broken", law.name()), text(real), text(simulated))
+}
+
+fn of_metric(metric: Metric, real: &[Measures], simulated: &[Measures]) -> Option<Finding> {
+    let values = |runs: &[Measures]| -> Vec<f64> { runs.iter().filter_map(|run| run.value(metric)).collect() };
+    let (first, second) = (values(real), values(simulated));
+    if real.iter().chain(simulated).all(|run| run.value(metric) == Some(0.0)) {
+        return None;
+    }
+    let text = |values: &[f64], of: usize| {
+        let Some(sample) = Sample::of(values.to_vec()) else { return "never".to_owned() };
+        let missing = if sample.runs < of { format!(" [{} of {of}]", sample.runs) } else { String::new() };
+        let digits = usize::from(!metric.is_count());
+        format!("{:.digits$} / {:.digits$} / {:.digits$}{missing}", sample.min, sample.median, sample.max)
+    };
+    let mut test = Test::of_event(split(first.len(), real), split(second.len(), simulated));
+    if test.disagreement.is_none() && !first.is_empty() && !second.is_empty() {
+        test = Test::of_values(&first, &second, if metric.is_count() { COUNT } else { SECONDS });
+    }
+    Some(test.finding(metric.name(), text(&first, real.len()), text(&second, simulated.len())))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn violating(violated: usize, runs: usize) -> Vec<Measures> {
+        let run = |index| Measures {
+            violated: (index < violated).then_some(Law::ZkQuorum).into_iter().collect(),
+            ..Measures::default()
+        };
+        (0..runs).map(run).collect()
+    }
+
+    fn measuring(metric: Metric, values: impl IntoIterator<Item = Option<f64>>) -> Vec<Measures> {
+        let run = |value: Option<f64>| Measures {
+            numbers: value.map(|it| (metric, it)).into_iter().collect(),
+            ..Measures::default()
+        };
+        values.into_iter().map(run).collect()
+    }
+
+    fn only(real: &[Measures], simulated: &[Measures]) -> Finding {
+        let [finding] = &findings(real, simulated)[..] else { panic!("expected one row") };
+        finding.clone()
+    }
+
+    #[test]
+    fn an_outcome_that_no_seed_has_disagrees_in_both_directions() {
+        let agrees = |real, simulated| only(&violating(real, 1), &violating(simulated, 20)).agree;
+        assert_eq!([agrees(1, 0), agrees(0, 20)], [false; 2]);
+        assert_eq!([agrees(1, 1), agrees(1, 20), agrees(0, 19)], [true; 3]);
+        let recovery = |value, runs| measuring(Metric::Recovery, vec![value; runs]);
+        assert!(!only(&recovery(None, 1), &recovery(Some(0.0), 20)).agree);
+        assert!(!only(&recovery(Some(0.0), 1), &recovery(None, 20)).agree);
+    }
+
+    #[test]
+    fn one_value_is_tested_by_its_rank() {
+        let simulated = measuring(Metric::LongestGap, (0..20).map(|seed| Some(30.0 + f64::from(seed) * 0.75)));
+        let test = |value| only(&measuring(Metric::LongestGap, [Some(value)]), &simulated);
+        assert!([28.0, 30.0, 33.4, 44.25, 48.0].into_iter().all(|value| test(value).agree));
+        for value in [20.0, 70.0] {
+            assert_eq!((test(value).agree, &*test(value).remark), (false, "outside the simulated range (p = 0.095)"));
+        }
+    }
+
+    #[test]
+    fn a_correct_model_rarely_disagrees_with_one_of_its_own_runs() {
+        // Gaps far beyond the tolerance are the worst case.
+        let runs = measuring(Metric::LongestGap, (1..=21).map(|power| Some(2_f64.powi(power))));
+        let disagrees = |index: &usize| {
+            let mut others = runs.clone();
+            !only(&[others.remove(*index)], &others).agree
+        };
+        assert_eq!((0..runs.len()).filter(disagrees).count(), 2);
+    }
+
+    #[test]
+    fn an_invariant_that_held_at_the_heal_was_back_after_no_time() {
+        let simulated = measuring(Metric::Back(Law::Produce), [None, Some(0.99), Some(4.0), Some(4.0)]);
+        for real in [None, Some(0.97)] {
+            assert!(only(&measuring(Metric::Back(Law::Produce), [real]), &simulated).agree);
+        }
+    }
+}

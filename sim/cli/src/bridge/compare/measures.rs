@@ -1,0 +1,145 @@
+//! What is compared of a run, taken in the same way of a real and of a simulated one: the jury of both sees no more than the observers
+//! of real hosts.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
+
+use faultline_analysis::story::figures::{Figures, Summary};
+use faultline_analysis::verdict::judge::Judgement;
+use faultline_bridge::observe::history::{History, Phase};
+use faultline_bridge::observe::trial::Bench;
+use faultline_invariants::{Law, Outcome, Sight};
+use faultline_run::run::Run;
+use faultline_types::observation::{Observation, Observed};
+use faultline_types::time::Span;
+
+/// The measures of a run.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Measures {
+    /// Violated invariants.
+    pub(super) violated: BTreeSet<Law>,
+    /// Measured values; see [`Measures::value`] for the missing ones.
+    pub(super) numbers: BTreeMap<Metric, f64>,
+}
+
+/// A number that is taken of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Metric {
+    Recovery,
+    Back(Law),
+    NoController,
+    SeveralControllers,
+    ControllerElections,
+    ZooKeeperElections,
+    LeaderChanges,
+    IsrShrinks,
+    IsrExpansions,
+    LongestOutage,
+    LongestGap,
+    Unknown,
+    Refused,
+}
+
+impl Metric {
+    pub(super) fn name(self) -> String {
+        match self {
+            Self::Recovery => "recovered after the last fault (s)".to_owned(),
+            Self::Back(law) => format!("{} again (s)", law.name()),
+            Self::NoController => "no active controller (s)".to_owned(),
+            Self::SeveralControllers => "several active controllers (s)".to_owned(),
+            Self::ControllerElections => "controllers elected".to_owned(),
+            Self::ZooKeeperElections => "ZooKeeper leaders elected".to_owned(),
+            Self::LeaderChanges => "partitions given another leader".to_owned(),
+            Self::IsrShrinks => "ISRs shrunk".to_owned(),
+            Self::IsrExpansions => "ISRs expanded".to_owned(),
+            Self::LongestOutage => "nothing acknowledged for (s)".to_owned(),
+            Self::LongestGap => "the worst partition acknowledged nothing for (s)".to_owned(),
+            Self::Unknown => "records whose fate is unknown".to_owned(),
+            Self::Refused => "records refused".to_owned(),
+        }
+    }
+
+    /// Whether it counts things; the others are times.
+    pub(super) fn is_count(self) -> bool {
+        !matches!(
+            self,
+            Self::Recovery
+                | Self::Back(_)
+                | Self::NoController
+                | Self::SeveralControllers
+                | Self::LongestOutage
+                | Self::LongestGap
+        )
+    }
+}
+
+impl Measures {
+    /// Of a run on real hosts.
+    pub(super) fn of_history(history: &History) -> Self {
+        let mut figures = Figures::new(history.start());
+        let verdict = history.judge(&mut |seen, _| figures.observe(seen));
+        Self::new(&verdict.judgement, &figures.of(verdict.ended, &verdict.judgement))
+    }
+
+    /// Of a simulated run, whose jury sees as much as that of the real ones.
+    pub(super) fn simulated(run: Run, sight: Sight) -> Self {
+        let (start, quiet) = (run.start(), run.faults_end());
+        let mut bench = Bench::new(run.scenario(), run.deployment(), start, sight);
+        let mut figures = Figures::new(start);
+        let mut phases = [(start, Phase::Faults), (quiet, Phase::Quiet)].into_iter().peekable();
+        let mut watcher = |seen: &Observed| {
+            while let Some((at, phase)) = phases.next_if(|(at, _)| *at <= seen.at) {
+                bench.enter(phase, at);
+            }
+            if seen.what == Observation::LastRead {
+                bench.enter(Phase::LastRead, seen.at);
+            }
+            bench.observe(seen);
+            figures.observe(seen);
+        };
+        let ended = run.finish(&mut watcher, &mut |_| ControlFlow::Continue(())).outcome.ended;
+        bench.enter(Phase::End, ended);
+        let judgement = bench.finish();
+        Self::new(&judgement, &figures.of(ended, &judgement))
+    }
+
+    /// Returns the metrics that the run has a value of.
+    pub(super) fn metrics(&self) -> impl Iterator<Item = Metric> {
+        self.numbers.keys().copied()
+    }
+
+    /// Returns the value of a metric; `None` for a recovery that never came.
+    pub(super) fn value(&self, metric: Metric) -> Option<f64> {
+        // An invariant that already held when the faults ended has no entry.
+        let held_at_once = matches!(metric, Metric::Back(law) if !self.violated.contains(&law));
+        self.numbers.get(&metric).copied().or(held_at_once.then_some(0.0))
+    }
+
+    fn new(judgement: &Judgement, summary: &Summary) -> Self {
+        let violated = judgement.reports.iter().filter(|report| matches!(report.outcome, Outcome::Broken(_)));
+        let seconds = |span: Span| span.as_ns() as f64 / 1e9;
+        let [none, _, several] = judgement.controllers;
+        let counts = &summary.counts;
+        let times = [
+            (Metric::NoController, none),
+            (Metric::SeveralControllers, several),
+            (Metric::LongestOutage, summary.longest_outage),
+            (Metric::LongestGap, summary.longest_gap),
+        ];
+        let counted = [
+            (Metric::ControllerElections, counts.controller_elections),
+            (Metric::ZooKeeperElections, counts.zookeeper_elections),
+            (Metric::LeaderChanges, counts.leader_changes),
+            (Metric::IsrShrinks, counts.isr_shrinks),
+            (Metric::IsrExpansions, counts.isr_expansions),
+            (Metric::Unknown, counts.unknown),
+            (Metric::Refused, counts.refused),
+        ];
+        let mut numbers: BTreeMap<Metric, f64> = BTreeMap::new();
+        numbers.extend(times.map(|(metric, span)| (metric, seconds(span))));
+        numbers.extend(counted.map(|(metric, count)| (metric, count as f64)));
+        numbers.extend(judgement.recovery.map(|took| (Metric::Recovery, seconds(took))));
+        numbers.extend(judgement.recovered.back.iter().map(|(law, took)| (Metric::Back(*law), seconds(*took))));
+        Self { violated: violated.map(|report| report.law).collect(), numbers }
+    }
+}

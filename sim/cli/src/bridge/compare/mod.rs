@@ -1,0 +1,125 @@
+//! `sim bridge compare`: runs on real hosts beside simulated runs of the same scenario, finding by finding.
+
+mod findings;
+mod measures;
+mod start;
+
+use std::io::Write;
+use std::path::PathBuf;
+
+use clap::Args;
+use faultline_analysis::story::many;
+use faultline_bridge::observe::history::History;
+use faultline_bridge::observe::tasks;
+use faultline_scenario::schedule::Schedule;
+use faultline_studies::fidelity::compare::CaseReport;
+use faultline_studies::fidelity::report;
+
+use super::judge;
+use crate::args::Format;
+use crate::campaign::Work;
+use crate::changes::seeds;
+use crate::{Exit, Failure, output};
+use findings::findings;
+use measures::Measures;
+use start::Start;
+
+/// `sim bridge compare`.
+#[derive(Debug, Args)]
+pub struct CompareArgs {
+    /// Histories of one scenario.
+    #[arg(required = true)]
+    pub histories: Vec<PathBuf>,
+    /// Seeds `A..B` of the simulated runs, B excluded.
+    #[arg(long, default_value = "0..50", value_parser = seeds)]
+    pub seeds: (u64, u64),
+    /// Runs at a time; 0 is one per core.
+    #[arg(long, default_value_t = 0)]
+    pub jobs: usize,
+    /// Output format.
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    pub format: Format,
+}
+
+/// Prints the table. The exit status tells of a finding that disagrees.
+///
+/// # Errors
+/// A history is bad or incomplete, they are of several scenarios, or the output cannot be written.
+pub(super) fn compare(args: &CompareArgs) -> Result<Exit, Failure> {
+    let histories = args.histories.iter().map(|path| judge::read(path)).collect::<Result<Vec<_>, _>>()?;
+    for (history, path) in histories.iter().zip(&args.histories) {
+        if let Some(why) = history.cut_short() {
+            return Err(Failure::Input(format!("{}: {why}; only complete runs can be compared", path.display())));
+        }
+    }
+    let first = &histories[0];
+    if let Some(other) = histories.iter().position(|history| !is_comparable(history, first)) {
+        let [first, other] = [0, other].map(|index| args.histories[index].display());
+        return Err(Failure::Input(format!(
+            "{other}: not the scenario of {first}, or its observers saw something else; compare them by themselves"
+        )));
+    }
+    let sight = first.header.sight();
+    let real: Vec<Measures> = histories.iter().map(Measures::of_history).collect();
+    let work = Work::new(args.seeds.1 - args.seeds.0, args.jobs)?;
+    let starts: Vec<Start> = histories.iter().map(Start::of).collect();
+    // The real runs may have started differently, so the seeds take their states in turn.
+    let results = work.map(args.seeds.0..args.seeds.1, |seed| {
+        let (run, is_matched) = starts[(seed % starts.len() as u64) as usize].run(seed);
+        (Measures::simulated(run, sight), is_matched)
+    });
+    let interrupted = work.end();
+    let unmatched = results.values().filter(|(_, is_matched)| !is_matched).count();
+    let simulated: Vec<Measures> = results.into_values().map(|(measures, _)| measures).collect();
+    if simulated.is_empty() {
+        return Ok(interrupted.unwrap_or(Exit::Clean));
+    }
+    let report = CaseReport {
+        case: first.scenario.name.clone(),
+        real_runs: real.len(),
+        simulated_runs: simulated.len(),
+        findings: findings(&real, &simulated),
+    };
+    let mut warnings: Vec<String> = tasks::unobserved_sites(&first.scenario, &first.deployment);
+    warnings.extend((unmatched > 0).then(|| {
+        format!(
+            "{unmatched} of {} found no start-up with the real controller and ZooKeeper leader, and began with others",
+            many(simulated.len() as u64, "simulated run")
+        )
+    }));
+    let mut out = output::stdout();
+    match args.format {
+        Format::Text => {
+            for (start, path) in starts.iter().zip(&args.histories) {
+                writeln!(out, "start      {}: {}", path.display(), start.text)?;
+            }
+            warnings.iter().try_for_each(|warning| writeln!(out, "warning: {warning}"))?;
+            write!(out, "{}\n{}", report::case(&report), conclusion(&report))?;
+        }
+        Format::Json => {
+            let mut line = serde_json::to_value(&report).map_err(anyhow::Error::from)?;
+            line["starts"] = starts.iter().map(|start| start.text.as_str()).collect();
+            line["warnings"] = warnings.into();
+            writeln!(out, "{line}")?;
+        }
+    }
+    Ok(interrupted.unwrap_or(if report.agrees() { Exit::Clean } else { Exit::Broken }))
+}
+
+/// Returns the last lines: how many findings agree, and how strong the evidence of a disagreement is.
+fn conclusion(report: &CaseReport) -> String {
+    let agreeing = report.findings.iter().filter(|finding| finding.agree).count();
+    let mut text = format!("{agreeing} of {} findings agree\n", report.findings.len());
+    if report.findings.iter().any(|finding| !finding.agree && finding.p.is_some_and(|p| p >= findings::SIGNIFICANCE)) {
+        text += "p is the probability that a correct model gives so extreme a rank by chance; more seeds or real runs lower it\n";
+    }
+    text
+}
+
+/// Whether the same was done to the same cluster, and as much of it was seen.
+fn is_comparable(history: &History, first: &History) -> bool {
+    let schedule = |history: &History| Schedule::draw(&history.scenario, history.header.seed);
+    history.scenario == first.scenario
+        && schedule(history) == schedule(first)
+        && history.header.sight() == first.header.sight()
+}

@@ -1,0 +1,101 @@
+//! `sim bridge plan`.
+
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use faultline_bridge::plan::{HostPlan, Plan};
+use faultline_bridge::script;
+use serde_json::{Value, json};
+
+use super::super::args::Format;
+use super::super::{Exit, Failure, output};
+use super::kubernetes;
+use super::planning::{PlanArgs, overview};
+
+/// `sim bridge plan`.
+#[derive(Debug, Args)]
+pub struct PlanCommand {
+    /// Whose schedule, and on which hosts.
+    #[command(flatten)]
+    pub of: PlanArgs,
+    /// Print only the script of this host.
+    #[arg(long, value_name = "NAME", conflicts_with = "out")]
+    pub host: Option<String>,
+    /// Write the scripts into this folder, as `HOST.sh`; a workflow of Chaos Mesh as `workflow.yaml`.
+    #[arg(long, short, visible_alias = "output", value_name = "DIR")]
+    pub out: Option<PathBuf>,
+    /// Paths and names in pods; an inventory of other hosts has its own.
+    #[command(flatten)]
+    pub layout: crate::export::LayoutArgs,
+    /// Output format.
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    pub format: Format,
+}
+
+/// Prints a plan: scripts, or for hosts in Kubernetes a workflow of Chaos Mesh. Nothing is done to any host.
+///
+/// # Errors
+/// The input is bad, nothing of the schedule can be done, or the output cannot be written.
+pub(super) fn plan(args: &PlanCommand) -> Result<Exit, Failure> {
+    let given = args.of.read()?;
+    if !given.inventory.pods.is_empty() {
+        return kubernetes::plan(args, &given);
+    }
+    if args.layout.data_dir.is_some() || args.layout.container.is_some() {
+        let why =
+            "--data-dir and --container are for pods; for other hosts set `disk` and `processes` in the inventory";
+        return Err(Failure::Input(why.to_owned()));
+    }
+    let mut plan = args.of.plan(&given)?;
+    let scenario = &given.scenario;
+    if let Some(name) = &args.host {
+        let names: Vec<String> = plan.hosts.iter().map(|plan| plan.host.name.clone()).collect();
+        plan.hosts.retain(|plan| plan.host.name == *name);
+        if plan.hosts.is_empty() {
+            let hint = faultline_scenario::nearest::hint(name, names.iter().map(String::as_str));
+            return Err(Failure::Input(format!("--host {name}: nothing is done there{hint}")));
+        }
+    }
+    if let Some(folder) = &args.out {
+        write_scripts(folder, &plan)?;
+    }
+    let mut out = output::stdout();
+    match (args.format, &args.host, &args.out) {
+        (Format::Json, ..) => writeln!(out, "{}", as_json(&plan))?,
+        (Format::Text, Some(_), _) => {
+            plan.hosts.iter().try_for_each(|host| write!(out, "{}", script::script(&scenario.name, host)))?;
+        }
+        (Format::Text, None, Some(_)) => write!(out, "{}", overview(&plan))?,
+        (Format::Text, None, None) => {
+            write!(out, "{}", overview(&plan))?;
+            for host in &plan.hosts {
+                write!(out, "\n==> {} <==\n{}", script::file_name(&host.host), script::script(&scenario.name, host))?;
+            }
+        }
+    }
+    Ok(Exit::Clean)
+}
+
+fn write_scripts(folder: &Path, plan: &Plan) -> Result<(), Failure> {
+    let bad = |path: &Path, error: &dyn std::fmt::Display| Failure::Input(format!("{}: {error}", path.display()));
+    std::fs::create_dir_all(folder).map_err(|error| bad(folder, &error))?;
+    for host in &plan.hosts {
+        let path = folder.join(script::file_name(&host.host));
+        let text = script::script(&plan.scenario, host);
+        faultline_record::file::write_whole(&path, text.as_bytes())
+            .map_err(|error| Failure::Input(error.to_string()))?;
+    }
+    Ok(())
+}
+
+fn as_json(plan: &Plan) -> Value {
+    let host = |host: &HostPlan| json!({"host": host.host.name, "steps": host.steps, "script": script::script(&plan.scenario, host)});
+    json!({
+        "scenario": plan.scenario,
+        "end": plan.end,
+        "hosts": plan.hosts.iter().map(host).collect::<Vec<_>>(),
+        "refused": plan.refused,
+        "remarks": plan.remarks,
+    })
+}

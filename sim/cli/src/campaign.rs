@@ -1,0 +1,101 @@
+//! Many runs on several threads.
+
+use std::collections::BTreeMap;
+use std::num::NonZero;
+use std::ops::{ControlFlow, Range};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use faultline_scenario::Scenario;
+use faultline_scenario::schedule::Schedule;
+use faultline_types::observation::Observed;
+
+use super::sign_of_life::SignOfLife;
+pub(super) use super::signal::interruptible;
+use super::{Exit, Failure, output};
+use faultline_run::run::{Finished, Run};
+
+/// More threads than this gain nothing where there are fewer cores, and the system may refuse them. No result depends on their number.
+const MOST_THREADS: usize = 256;
+
+/// Threads for `--jobs`: 0 is one per core.
+pub(super) fn threads(jobs: usize) -> usize {
+    let cores = std::thread::available_parallelism().map_or(1, NonZero::get);
+    if jobs == 0 { cores } else { jobs.min(cores.max(MOST_THREADS)) }
+}
+
+/// Long work: it shows signs of life, and Ctrl-C or SIGTERM ends it with what is done by then.
+pub(super) struct Work {
+    jobs: usize,
+    progress: SignOfLife,
+    stop: Arc<AtomicBool>,
+}
+
+impl Work {
+    /// Nothing of `total` runs is done. `jobs` of them go on at a time; 0 is one per core.
+    ///
+    /// # Errors
+    /// Signals cannot be listened to.
+    pub(super) fn new(total: u64, jobs: usize) -> Result<Self, Failure> {
+        Ok(Self { jobs: threads(jobs), progress: SignOfLife::new(total, "runs"), stop: interruptible()? })
+    }
+
+    /// Announces `count` runs beyond those that are done, for work whose total grows.
+    pub(super) fn expect(&self, count: u64) {
+        self.progress.expect(count);
+    }
+
+    /// Whether it is to end early.
+    pub(super) fn is_interrupted(&self) -> bool {
+        self.stop.load(Ordering::Relaxed)
+    }
+
+    /// Calls `task` with every number of `numbers`, and returns the results by number. Once it is to end early none is begun any more, and
+    /// theirs are missing.
+    pub(super) fn map<T: Send>(&self, numbers: Range<u64>, task: impl Fn(u64) -> T + Sync) -> BTreeMap<u64, T> {
+        let next = AtomicU64::new(numbers.start);
+        let done: Mutex<BTreeMap<u64, T>> = Mutex::new(BTreeMap::new());
+        std::thread::scope(|scope| {
+            for _ in 0..self.jobs {
+                scope.spawn(|| {
+                    while !self.is_interrupted() {
+                        let number = next.fetch_add(1, Ordering::Relaxed);
+                        if number >= numbers.end {
+                            break;
+                        }
+                        let result = task(number);
+                        done.lock().unwrap_or_else(PoisonError::into_inner).insert(number, result);
+                        self.progress.one_more();
+                    }
+                });
+            }
+        });
+        done.into_inner().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Prints something while the work goes on.
+    pub(super) fn aside<T>(&self, print: impl FnOnce() -> T) -> T {
+        self.progress.aside(print)
+    }
+
+    /// Ends the signs of life. Where the work ended early, that is said, and is how the command ends.
+    pub(super) fn end(self) -> Option<Exit> {
+        let is_interrupted = self.is_interrupted();
+        let how_far = self.progress.end();
+        is_interrupted.then(|| {
+            output::say(format_args!("interrupted after {how_far}"));
+            Exit::Interrupted
+        })
+    }
+}
+
+/// Runs a scenario with the schedule that the seed draws, and shows every observation to `watcher`.
+pub(super) fn watch(scenario: &Scenario, seed: u64, watcher: &mut impl FnMut(&Observed)) -> Finished {
+    let schedule = Schedule::draw(scenario, seed);
+    Run::new(scenario.clone(), seed, &schedule).finish(watcher, &mut |_| ControlFlow::Continue(()))
+}
+
+/// The laws that a run broke, with what happened.
+pub(super) fn broken(finished: &Finished) -> impl Iterator<Item = (&'static str, &str)> {
+    finished.judgement.broken().map(|(law, violation)| (law, violation.what.as_str()))
+}

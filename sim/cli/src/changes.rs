@@ -1,0 +1,59 @@
+//! What several commands take: changes to a scenario, and ranges of seeds.
+
+use clap::Args;
+use faultline_scenario::units::parse_span;
+use faultline_types::time::Span;
+
+use super::set::HEADING;
+
+/// Changes to a scenario from the command line.
+#[derive(Clone, Debug, Default, Args)]
+pub struct Changes {
+    /// Length of the fault phase, e.g. `120s`, `5m`.
+    #[arg(long, value_name = "SPAN", help_heading = HEADING)]
+    pub duration: Option<String>,
+    /// Number of topics.
+    #[arg(long, help_heading = HEADING)]
+    pub topics: Option<u16>,
+    /// Partitions of each topic.
+    #[arg(long, help_heading = HEADING)]
+    pub partitions: Option<u16>,
+    /// Records per second, over all producers.
+    #[arg(long, help_heading = HEADING)]
+    pub rate: Option<u32>,
+    /// Tolerate violations of this invariant and keep looking for others. Repeatable.
+    #[arg(long = "known-breach", value_name = "INVARIANT", help_heading = HEADING)]
+    pub known_breaches: Vec<String>,
+}
+
+impl Changes {
+    /// Whether anything is changed.
+    pub fn is_any(&self) -> bool {
+        let Self { duration, topics, partitions, rate, known_breaches } = self;
+        duration.is_some() || topics.is_some() || partitions.is_some() || rate.is_some() || !known_breaches.is_empty()
+    }
+}
+
+/// Reads a length of time; without a unit it is in seconds, as moments are printed.
+pub(super) fn length(text: &str) -> Option<Span> {
+    parse_span(text).or_else(|| parse_span(&format!("{text}s")))
+}
+
+/// Reads how many runs there are to be: of none nothing could be said.
+pub(super) fn at_least_one(text: &str) -> Result<u64, String> {
+    text.parse().ok().filter(|count| *count > 0).ok_or_else(|| "expected a whole number, 1 or more".to_owned())
+}
+
+/// Reads a range of seeds, `A..B`; one number is the end of a range from 0.
+pub(super) fn seeds(text: &str) -> Result<(u64, u64), String> {
+    let expected = || "expected A..B with A < B, such as 0..200, or a count of 1 or more".to_owned();
+    let (from, to) = text.split_once("..").unwrap_or(("0", text));
+    let (from, to) = (from.parse().map_err(|_| expected())?, to.parse().map_err(|_| expected())?);
+    if from < to { Ok((from, to)) } else { Err(expected()) }
+}
+
+/// Reads a range of seeds as [`seeds`] does, with at most `most` seeds in it.
+pub(super) fn seeds_up_to(text: &str, most: u64) -> Result<(u64, u64), String> {
+    let (from, to) = seeds(text)?;
+    if to - from <= most { Ok((from, to)) } else { Err(format!("expected at most {most} seeds")) }
+}

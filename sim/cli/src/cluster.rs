@@ -1,0 +1,460 @@
+//! The flags that name an operator's own files, and the cluster in them.
+
+use std::fmt::Display;
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use faultline_import as import;
+use faultline_import::{Answers, AnyKafka, Imported, Kind, Sites, Version};
+use faultline_scenario::Scenario;
+use faultline_scenario::units::{parse_span, show_span};
+use faultline_types::time::Span;
+use faultline_types::zk::release::ZooKeeperRelease;
+
+use super::experiment::{self, OntoArgs};
+use super::{Failure, chart, input};
+
+/// Longest start-up time that `--broker-start-up` accepts.
+const MAX_START_UP: Span = Span::from_secs(24 * 3600);
+
+/// An operator's own files, and answers to what they leave open.
+#[derive(Clone, Debug, Default, Args)]
+#[command(next_help_heading = "Your own cluster")]
+pub struct ClusterArgs {
+    /// Your own files, each known by what it says: `server.properties`, `zoo.cfg`, docker-compose files, resources of Strimzi, Confluent for
+    /// Kubernetes or Event Streams, values of Helm charts, Terraform files with Amazon MSK, an inventory of Ansible with templates or a
+    /// playbook, stateful sets of Kubernetes, or scripts that set servers up. Paths or patterns.
+    #[arg(long, value_name = "FILE", num_args = 1..)]
+    pub cluster: Vec<String>,
+    /// The brokers' own `server.properties`, one for each broker or one for all: paths or patterns.
+    #[arg(long, value_name = "FILE", num_args = 1..)]
+    pub server_properties: Vec<String>,
+    /// The ensemble's own `zoo.cfg`, one for all servers or one for each.
+    #[arg(long, value_name = "FILE", num_args = 1.., requires = "server_properties")]
+    pub zoo_cfg: Vec<String>,
+    /// MirrorMaker's own `connect-mirror-maker.properties`: its clusters, with those files of their brokers that are named too, and what
+    /// is copied between them.
+    #[arg(long, value_name = "FILE")]
+    pub mm2_properties: Option<PathBuf>,
+    /// How many brokers there are, if not as many as files.
+    #[arg(long, value_name = "N")]
+    pub brokers: Option<u16>,
+    /// The release of Kafka, with its defaults and known defects, or `fixed` for all known defects repaired.
+    #[arg(long, value_name = "RELEASE", value_parser = kafka_version)]
+    pub kafka_version: Option<Version<AnyKafka>>,
+    /// The release of ZooKeeper, with its defaults and known defects, or `fixed`.
+    #[arg(long, value_name = "RELEASE", value_parser = zookeeper_version)]
+    pub zookeeper_version: Option<Version<ZooKeeperRelease>>,
+    /// Replicas of each partition, if not `default.replication.factor`.
+    #[arg(long, value_name = "N")]
+    pub replication_factor: Option<u16>,
+    /// What makes a site: `rack` (the default), `host`, `subnet`, or a number of sites to spread the machines over.
+    #[arg(long, value_name = "WHAT", value_parser = Sites::parse)]
+    pub sites: Option<Sites>,
+    /// One-way latency between any two sites. Default: 1ms between availability zones of one region, otherwise 15ms.
+    #[arg(long, value_name = "SPAN", value_parser = span)]
+    pub wan: Option<Span>,
+    /// Time that a restarted broker takes to start: one value, or a range. Default: 10s..20s.
+    #[arg(long, value_name = "SPAN[..SPAN]", value_parser = start_up)]
+    pub broker_start_up: Option<(Span, Span)>,
+    /// Where an experiment of another tool stands in a scenario's place.
+    #[command(flatten)]
+    pub onto: OntoArgs,
+}
+
+fn kafka_version(text: &str) -> Result<Version<AnyKafka>, String> {
+    Version::parse(text, AnyKafka::parse)
+}
+
+fn zookeeper_version(text: &str) -> Result<Version<ZooKeeperRelease>, String> {
+    Version::parse(text, ZooKeeperRelease::parse)
+}
+
+fn span(text: &str) -> Result<Span, String> {
+    parse_span(text).ok_or_else(|| "expected a number with a unit, such as 15ms".to_owned())
+}
+
+fn start_up(text: &str) -> Result<(Span, Span), String> {
+    let (low, high) = text.split_once("..").unwrap_or((text, text));
+    let range = parse_span(low).zip(parse_span(high)).filter(|(low, high)| low <= high && *high <= MAX_START_UP);
+    let longest = show_span(MAX_START_UP);
+    range.ok_or_else(|| format!("expected a time or an ascending range of up to {longest}, such as 30s or 30s..2m"))
+}
+
+/// What a command is to run.
+pub(super) struct Chosen {
+    /// The scenario.
+    pub scenario: Scenario,
+    /// The arguments that name it, as typed and not quoted.
+    pub words: Vec<String>,
+    /// Warnings and assumptions about imported files, one line each.
+    pub remarks: Vec<String>,
+    /// Remarks that do not affect the result, such as harmless ignored options.
+    details: Vec<String>,
+    /// The experiment of another tool that it was made of.
+    pub experiment: Option<experiment::File>,
+}
+
+impl Chosen {
+    fn new(scenario: Scenario, words: Vec<String>, remarks: Vec<String>, experiment: Option<experiment::File>) -> Self {
+        let (details, remarks) = remarks.into_iter().partition(|remark| import::is_detail(remark));
+        Self { scenario, words, remarks, details, experiment }
+    }
+
+    /// Adds the details to the remarks if `verbose` is set.
+    #[must_use]
+    pub(super) fn with_details(mut self, verbose: bool) -> Self {
+        if verbose {
+            self.remarks.append(&mut self.details);
+        }
+        self
+    }
+
+    /// Prints the remarks, if there are any.
+    pub(super) fn tell(&self, out: &mut impl Write) -> std::io::Result<()> {
+        self.remarks.iter().try_for_each(|remark| writeln!(out, "{remark}"))?;
+        if self.remarks.is_empty() { Ok(()) } else { writeln!(out) }
+    }
+}
+
+impl ClusterArgs {
+    /// Whether anything was said of an own cluster.
+    pub(super) fn is_given(&self) -> bool {
+        !self.words().is_empty()
+    }
+
+    /// The scenario to run: `named` or else `default`; with an operator's files their cluster, under the faults of `named` if
+    /// that is given.
+    ///
+    /// # Errors
+    /// There is no such scenario, a pattern matches nothing, a file cannot be read, or answers were given without files.
+    pub(super) fn choose_as_written(&self, named: Option<&str>, default: &str) -> Result<Chosen, Failure> {
+        let words: Vec<String> = named.map(str::to_owned).into_iter().chain(self.words()).collect();
+        if let Some(file) = named.map(experiment::File::find).transpose()?.flatten() {
+            let placed = experiment::place(&file.scenario_name(), &file, self, &[])?;
+            let (scenario, remarks) = (placed.scenario, placed.differences);
+            return Ok(Chosen::new(scenario, words, remarks, Some(file)));
+        }
+        if let Some(flag) = self.onto.words().first() {
+            let what = "belongs to an experiment of another tool; name its file, such as `sim run drill.sh`";
+            return Err(Failure::Input(format!("{flag} {what}")));
+        }
+        let Some((mut scenario, mut remarks)) = self.scenario("imported", &[])? else {
+            let name = named.unwrap_or(default);
+            if !words.is_empty() && named.is_none_or(|_| words.len() > 1) {
+                let what = "belongs to your own files; name them with --cluster or --server-properties";
+                return Err(Failure::Input(format!("{} {what}", words[usize::from(named.is_some())])));
+            }
+            let (scenario, words) = (input::scenario(name)?, vec![name.to_owned()]);
+            return Ok(Chosen::new(scenario, words, Vec::new(), None));
+        };
+        if let Some(name) = named {
+            let (under, more) = scenario.under_faults_of(&input::scenario(name)?).map_err(Failure::Input)?;
+            scenario = under;
+            remarks.extend(more);
+        }
+        Ok(Chosen::new(scenario, words, remarks, None))
+    }
+
+    /// The same for a command that may be about the WAN. Most files say nothing of sites: where a WAN is `needed`, or the faults of
+    /// `named` hit nobody without one, their machines are spread over two.
+    ///
+    /// # Errors
+    /// As of [`Self::choose`].
+    pub(super) fn choose_with_wan(&self, named: Option<&str>, default: &str, needed: bool) -> Result<Chosen, Failure> {
+        let chosen = self.choose(named, default);
+        let has_wan = |scenario: &Scenario| scenario.topology.sites.len() > 1;
+        if self.sites.is_some() || chosen.as_ref().is_ok_and(|chosen| !needed || has_wan(&chosen.scenario)) {
+            return chosen;
+        }
+        if self.scenario("imported", &[])?.is_none_or(|(own, _)| has_wan(&own)) {
+            return chosen;
+        }
+        match (Self { sites: Some(Sites::Spread(2)), ..self.clone() }).choose(named, default) {
+            Ok(mut spread) if has_wan(&spread.scenario) => {
+                let first = spread.remarks.iter().position(|remark| remark.starts_with("assumed: "));
+                let text = "assumed: two sites, since the files name none (change with `broker.rack` or --sites)";
+                spread.remarks.insert(first.unwrap_or(spread.remarks.len()), text.to_owned());
+                Ok(spread)
+            }
+            Ok(_) if needed => Err(Failure::Input(
+                "the files describe one broker on one machine, and a WAN lies between two or more; --brokers 3 makes three like it"
+                    .to_owned(),
+            )),
+            // What is wrong is told of the cluster as the files have it.
+            _ => chosen,
+        }
+    }
+
+    /// What the files describe, `more` among them, as a scenario of that name, and what has to be said about it; nothing if none were
+    /// named.
+    ///
+    /// # Errors
+    /// A pattern matches nothing, or a file cannot be read.
+    pub(super) fn scenario(&self, name: &str, more: &[String]) -> Result<Option<(Scenario, Vec<String>)>, Failure> {
+        let files = self.files(more)?;
+        let Some(imported) = files.import(&self.answers())? else {
+            let what = "it is of clients: name the files of their brokers too";
+            let lonely = files.clients.first().map(|(name, _)| Failure::Input(format!("{name}: {what}")));
+            return lonely.map_or(Ok(None), Err);
+        };
+        let (mut scenario, mut remarks) = imported.scenario(name).map_err(|errors| input::list(&errors))?;
+        remarks.splice(0..0, import::summary(&scenario));
+        remarks.extend(files.left_out());
+        let of_same = |(name, other): &(String, String)| format!("Skipped {name}: {other} configures the same node");
+        remarks.extend(files.variants.iter().map(of_same));
+        let told = import::clients(&mut scenario, &borrowed(&files.clients));
+        remarks.extend(told.map_err(|errors| input::list(&errors))?);
+        Ok(Some((scenario, remarks)))
+    }
+
+    fn files(&self, more: &[String]) -> Result<Files, Failure> {
+        let mut files = Files::default();
+        let named: Vec<Vec<PathBuf>> =
+            self.cluster.iter().chain(more).map(|pattern| expand(pattern)).collect::<Result<_, _>>()?;
+        let mut paths = named.concat();
+        files.descriptions = chart::manifests(&mut paths)?;
+        for path in paths {
+            if path.is_dir() {
+                let paths = within(&path)?;
+                let texts = paths.iter().map(|path| Ok((path.display().to_string(), input::read_properties(path)?)));
+                let variants = import::variants(&borrowed(&texts.collect::<Result<Vec<_>, Failure>>()?));
+                let runs = |path: &&PathBuf| !variants.iter().any(|(name, _)| *name == path.display().to_string());
+                paths.iter().filter(runs).try_for_each(|path| files.sort(path))?;
+                files.variants.extend(variants);
+            } else {
+                files.sort(&path)?;
+            }
+        }
+        for (patterns, list) in [(&self.server_properties, &mut files.brokers), (&self.zoo_cfg, &mut files.ensemble)] {
+            for path in patterns.iter().map(|pattern| expand(pattern)).collect::<Result<Vec<_>, _>>()?.concat() {
+                list.push((path.display().to_string(), input::read_properties(&path)?));
+            }
+        }
+        if let Some(path) = &self.mm2_properties {
+            files.mirror_makers.push((path.display().to_string(), input::read_properties(path)?));
+        }
+        files.add_dynamic()?;
+        match files.others.first() {
+            Some((name, what)) if files.has_none() => Err(Failure::Input(format!("{name}: {what}"))),
+            _ => Ok(files),
+        }
+    }
+
+    fn answers(&self) -> Answers {
+        Answers {
+            brokers: self.brokers,
+            kafka: self.kafka_version,
+            zookeeper: self.zookeeper_version,
+            replication_factor: self.replication_factor,
+            sites: self.sites.unwrap_or_default(),
+            wan_delay: self.wan,
+            broker_start_up: self.broker_start_up,
+        }
+    }
+
+    /// The flags as typed.
+    fn words(&self) -> Vec<String> {
+        let Self { cluster, server_properties, zoo_cfg, .. } = self;
+        let mut words = Vec::new();
+        for (flag, values) in
+            [("--cluster", cluster), ("--server-properties", server_properties), ("--zoo-cfg", zoo_cfg)]
+        {
+            words.extend(values.iter().flat_map(|value| [flag.to_owned(), value.clone()]));
+        }
+        let mirror_maker = self.mm2_properties.iter().map(|path| path.display().to_string());
+        words.extend(mirror_maker.flat_map(|path| ["--mm2-properties".to_owned(), path]));
+        let answers = [
+            ("--brokers", self.brokers.map(|count| count.to_string())),
+            ("--kafka-version", self.kafka_version.map(|version| version.to_string())),
+            ("--zookeeper-version", self.zookeeper_version.map(|version| version.to_string())),
+            ("--replication-factor", self.replication_factor.map(|factor| factor.to_string())),
+            ("--sites", self.sites.map(|sites| sites.to_string())),
+            ("--wan", self.wan.map(show_span)),
+            (
+                "--broker-start-up",
+                self.broker_start_up.map(|(low, high)| format!("{}..{}", show_span(low), show_span(high))),
+            ),
+        ];
+        words.extend(answers.into_iter().filter_map(|(flag, value)| Some([flag.to_owned(), value?])).flatten());
+        words.extend(self.onto.words());
+        words
+    }
+}
+
+/// Whether a file is of a kind that lies among those of a cluster, so that `conf/*` names it too.
+fn lies_beside(path: &Path) -> bool {
+    let endings = ["properties", "conf", "xml", "xsl", "md", "service", "jks", "p12", "pem", "crt", "key"];
+    let names = ["myid", "Dockerfile", "Vagrantfile", "ansible.cfg", "java.env", "README", "LICENSE"];
+    path.extension().is_some_and(|own| endings.iter().any(|ending| own == *ending))
+        || names.iter().any(|name| path.ends_with(name))
+}
+
+/// What to do with a file that is a program; `None` if it is none.
+pub(super) fn program(name: &str) -> Option<&'static str> {
+    let endings = ["py", "go", "java", "kt", "scala", "js", "ts", "rb", "pl", "rs", "c", "cpp", "cs", "ps1"];
+    let ending = Path::new(name).extension().and_then(|ending| ending.to_str())?;
+    endings.contains(&ending).then_some(
+        "a program decides itself what it does: write the commands that it runs into a shell script, with `sleep` between them, and name that",
+    )
+}
+
+/// Path and text of each file, by what it is.
+#[derive(Default)]
+struct Files {
+    brokers: Vec<(String, String)>,
+    ensemble: Vec<(String, String)>,
+    descriptions: Vec<(String, String)>,
+    clients: Vec<(String, String)>,
+    mirror_makers: Vec<(String, String)>,
+    deployments: Vec<(String, String)>,
+    /// What `docker compose --env-file` is given, one file after the other.
+    variables: Option<String>,
+    /// Files of something else, each with what was expected: Kafka's folder has a dozen of them beside `server.properties`.
+    others: Vec<(String, String)>,
+    /// Files of a folder that do not run, each with the one of the same node that does.
+    variants: Vec<(String, String)>,
+}
+
+impl Files {
+    /// Puts a file where it belongs.
+    fn sort(&mut self, path: &Path) -> Result<(), Failure> {
+        let name = path.display().to_string();
+        // Java reads property files as ISO 8859-1; YAML and HCL are Unicode.
+        let is_unicode = import::is_yaml(&name) || import::is_terraform(&name);
+        let text = if is_unicode { input::read(path)? } else { input::read_properties(path)? };
+        if name.ends_with(".env") && !lies_beside(path) {
+            self.variables.get_or_insert_default().extend([&text, "\n"]);
+            return Ok(());
+        }
+        let list = match import::kind(&name, &text) {
+            Some(Kind::Broker) => &mut self.brokers,
+            Some(Kind::Ensemble) => &mut self.ensemble,
+            Some(Kind::Description) => &mut self.descriptions,
+            Some(Kind::Client) => &mut self.clients,
+            Some(Kind::MirrorMaker) => &mut self.mirror_makers,
+            Some(Kind::Deployment) => &mut self.deployments,
+            None => {
+                let what = "expected a server.properties, a zoo.cfg, a docker-compose file, manifests of Kubernetes or a Terraform file, or an \
+                            experiment of a tool that `sim import` reads";
+                let is_empty = text.trim().is_empty();
+                if !is_empty && lies_beside(path) {
+                    self.others.push((name, what.to_owned()));
+                    return Ok(());
+                }
+                let what = if is_empty { "the file is empty" } else { program(&name).unwrap_or(what) };
+                return Err(Failure::Input(format!("{name}: {what}")));
+            }
+        };
+        list.push((name, text));
+        Ok(())
+    }
+
+    fn has_none(&self) -> bool {
+        let Self { brokers, ensemble, descriptions, clients, mirror_makers, deployments, .. } = self;
+        let all = [brokers, ensemble, descriptions, clients, mirror_makers, deployments];
+        all.iter().all(|files| files.is_empty())
+    }
+
+    /// What is said of files that configure nothing here.
+    fn left_out(&self) -> Option<String> {
+        let names: Vec<&str> = self.others.iter().map(|(name, _)| name.as_str()).collect();
+        let what = "Skipped (not a broker, ZooKeeper or client configuration)";
+        (!names.is_empty()).then(|| format!("{what}: {}", names.join(", ")))
+    }
+
+    /// The servers that ZooKeeper keeps in a file of their own. That lies beside the file that names it, if anywhere here.
+    fn add_dynamic(&mut self) -> Result<(), Failure> {
+        let named = |(path, text): &(String, String)| {
+            let dynamic = import::dynamic_config_file(text)?;
+            let beside = Path::new(path).with_file_name(Path::new(&dynamic).file_name()?);
+            Some(beside).filter(|path| path.exists())
+        };
+        for path in self.ensemble.iter().filter_map(named).collect::<Vec<_>>() {
+            self.ensemble.push((path.display().to_string(), input::read_properties(&path)?));
+        }
+        Ok(())
+    }
+
+    fn import(&self, answers: &Answers) -> Result<Option<Imported>, Failure> {
+        let has_own = !self.brokers.is_empty() || !self.ensemble.is_empty();
+        if !has_own && [&self.descriptions, &self.mirror_makers, &self.deployments].iter().all(|files| files.is_empty())
+        {
+            return Ok(None);
+        }
+        let beside = |path: &str| match (path.strip_suffix('/'), path.rsplit_once("*.")) {
+            (Some(folder), _) => all_in(folder, &import::is_yaml, "---\n"),
+            (_, Some((folder, suffix))) => all_in(folder, &|name| name.ends_with(&format!(".{suffix}")), ""),
+            _ if Path::new(path).ends_with(".env") && self.variables.is_some() => self.variables.clone(),
+            // A device or a pipe that a file names may never end.
+            _ => Some(Path::new(path)).filter(|path| path.is_file()).and_then(|path| input::read_properties(path).ok()),
+        };
+        let files = import::Files {
+            brokers: &borrowed(&self.brokers),
+            ensembles: &borrowed(&self.ensemble),
+            descriptions: &borrowed(&self.descriptions),
+            mirror_makers: &borrowed(&self.mirror_makers),
+            deployments: &borrowed(&self.deployments),
+        };
+        import::clusters(&files, &beside, answers).map(Some).map_err(|errors| input::list(&errors))
+    }
+}
+
+/// What docker starts in a folder, whatever else lies there.
+const PROJECTS: &[&str] = &["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
+
+/// The files of a folder that configure a cluster.
+pub(super) fn within(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
+    let bad = |why: &dyn Display| Failure::Input(format!("{}: {why}", folder.display()));
+    if let Some(project) = PROJECTS.iter().map(|name| folder.join(name)).find(|path| path.is_file()) {
+        return Ok(vec![project]);
+    }
+    let entries = folder.read_dir().map_err(|error| bad(&error))?;
+    let mut paths: Vec<PathBuf> = entries.filter_map(|entry| Some(entry.ok()?.path())).collect();
+    paths.retain(|path| {
+        let name = path.to_string_lossy();
+        let is_configuration =
+            import::is_yaml(&name) || [".properties", ".cfg", ".tf"].iter().any(|end| name.ends_with(end));
+        is_configuration && input::read_properties(path).is_ok_and(|text| import::kind(&name, &text).is_some())
+    });
+    paths.sort();
+    if paths.is_empty() { Err(bad(&"no file in this folder configures a cluster")) } else { Ok(paths) }
+}
+
+/// Returns the selected files of a directory as one text, each after a line with its path, with `separator` between.
+fn all_in(folder: &str, is_selected: &dyn Fn(&str) -> bool, separator: &str) -> Option<String> {
+    let entries = Path::new(if folder.is_empty() { "." } else { folder }).read_dir().ok()?;
+    let mut paths: Vec<PathBuf> = entries.filter_map(|entry| Some(entry.ok()?.path())).collect();
+    paths.retain(|path| is_selected(&path.to_string_lossy()));
+    paths.sort();
+    let marked =
+        |path: &PathBuf| Some(format!("{}{}\n{}\n", import::FILE_MARK, path.display(), input::read(path).ok()?));
+    let texts: Vec<String> = paths.iter().filter_map(marked).collect();
+    (!texts.is_empty()).then(|| texts.join(separator))
+}
+
+fn borrowed(files: &[(String, String)]) -> Vec<(&str, &str)> {
+    files.iter().map(|(path, text)| (path.as_str(), text.as_str())).collect()
+}
+
+/// The files that a path or a pattern means.
+pub(super) fn expand(pattern: &str) -> Result<Vec<PathBuf>, Failure> {
+    if Path::new(pattern).exists() {
+        return Ok(vec![PathBuf::from(pattern)]);
+    }
+    let bad = |why: &dyn Display| Failure::Input(format!("{pattern}: {why}"));
+    let mut paths = Vec::new();
+    for path in glob::glob(pattern).map_err(|error| bad(&error))? {
+        paths.push(path.map_err(|error| bad(&error))?);
+    }
+    if paths.is_empty() {
+        let hint = if faultline_scenario::library::find(pattern).is_ok() {
+            "no such file; to run a built-in scenario's faults on your cluster, name it before all options"
+        } else {
+            "no such file; expected a path or a pattern such as 'conf/broker-*.properties'"
+        };
+        return Err(bad(&hint));
+    }
+    Ok(paths)
+}

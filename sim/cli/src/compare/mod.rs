@@ -1,0 +1,93 @@
+//! `sim compare`: several variants of a cluster on the same seeds.
+
+mod page;
+mod results;
+mod text;
+mod variants;
+
+use std::io::Write;
+use std::path::PathBuf;
+
+use clap::Args;
+use faultline_campaigns::compare::Numbers;
+
+use self::results::Comparison;
+use self::variants::Varied;
+use super::args::Format;
+use super::campaign::{self, Work};
+use super::changes::{Changes, seeds};
+use super::cluster::ClusterArgs;
+use super::cut::CutArgs;
+use super::{Exit, Failure, output, plan, set};
+
+/// Arguments of `sim compare`.
+#[derive(Debug, Args)]
+pub struct CompareArgs {
+    /// A built-in scenario or a scenario file. Its faults hit every variant, including a cluster from `--cluster`.
+    pub first: Option<String>,
+    /// A second scenario, whose cluster and clients are compared with the first. Not needed with `--vary`.
+    pub second: Option<String>,
+    /// Run one variant for each value of a setting, such as `--vary min.insync.replicas=1,2,3`. Takes the keys of `--set`.
+    /// If repeated, every combination runs.
+    #[arg(long, value_name = "KEY=A,B,C", value_parser = Varied::parse, help_heading = set::HEADING)]
+    pub vary: Vec<Varied>,
+    /// Kafka release of the first scenario, with its defaults, or `fixed` for no known bugs.
+    #[arg(long, value_name = "RELEASE", conflicts_with = "kafka_version")]
+    pub first_version: Option<String>,
+    /// Kafka release of the second scenario. To compare two releases, name one scenario twice.
+    #[arg(long, value_name = "RELEASE", conflicts_with = "kafka_version", requires = "second")]
+    pub second_version: Option<String>,
+    /// Seeds `A..B`, B excluded. Each runs on every variant; confidence intervals need at least 5.
+    #[arg(long, default_value = "0..50", value_parser = seeds)]
+    pub seeds: (u64, u64),
+    /// Parallel runs; 0 is one per core.
+    #[arg(long, default_value_t = 0)]
+    pub jobs: usize,
+    /// Output format.
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    pub format: Format,
+    /// Also write the comparison as an HTML report.
+    #[arg(long, value_name = "FILE")]
+    pub page: Option<PathBuf>,
+    /// An operator's own files, and settings for all variants.
+    #[command(flatten)]
+    pub cluster: ClusterArgs,
+    /// A partition in place of the first scenario's faults.
+    #[command(flatten)]
+    pub cut: CutArgs,
+    /// Changes to all variants.
+    #[command(flatten)]
+    pub changes: Changes,
+}
+
+/// Runs every seed on every variant and prints how they differ.
+///
+/// # Errors
+/// The input is invalid, the faults of the first scenario hit nothing in the second, or the output cannot be written.
+pub(super) fn compare(args: &CompareArgs) -> Result<Exit, Failure> {
+    let (variants, remarks) = variants::all(args)?;
+    let (from, to) = args.seeds;
+    for variant in &variants {
+        plan::check_memory(&variant.scenario, to - from, campaign::threads(args.jobs))?;
+    }
+    let mut out = output::report(args.format);
+    match args.format {
+        Format::Text => remarks.iter().try_for_each(|remark| writeln!(out, "{remark}"))?,
+        Format::Json => remarks.iter().for_each(output::say),
+    }
+    out.flush()?;
+    // Variants take turns, so that an interrupt leaves seeds that all of them have run.
+    let count = variants.len() as u64;
+    let total = (to - from).saturating_mul(count);
+    let work = Work::new(total, args.jobs)?;
+    let runs =
+        work.map(0..total, |run| Numbers::with_metrics(&variants[(run % count) as usize].scenario, from + run / count));
+    let exit = work.end().unwrap_or(Exit::Clean);
+    let Some(comparison) = Comparison::new(variants, from, runs) else { return Ok(exit) };
+    match args.format {
+        Format::Text => text::write(&comparison, &mut out)?,
+        Format::Json => comparison.json().iter().try_for_each(|line| writeln!(out, "{line}"))?,
+    }
+    out.flush()?;
+    Ok(exit.despite(output::page(args.page.as_deref(), || page::html(&comparison)).err()))
+}

@@ -1,0 +1,100 @@
+//! A comparison as an HTML report.
+
+use faultline_analysis::story::many;
+use faultline_report::page::Command;
+use faultline_report::page::sheet::{self, Cell, DotRow, DotUnit, Dots, Grid, Part, Row, Sheet};
+use faultline_report::report::answer::{Metrics, Status};
+
+use super::results::{self, Comparison, Outcome, SUMMARY};
+use crate::tally;
+
+/// Renders the comparison.
+pub(super) fn html(comparison: &Comparison) -> String {
+    let outcomes = &comparison.outcomes;
+    let status = outcomes.iter().filter_map(|outcome| outcome.tally.status()).max().unwrap_or(Status::Pass);
+    let passed = outcomes.iter().filter(|outcome| outcome.tally.status() == Some(Status::Pass)).count();
+    let mut verdict =
+        vec![format!("{status}  {passed} of {} variants pass on {}", outcomes.len(), many(comparison.seeds, "seed"))];
+    verdict.extend(comparison.schedule().into_iter().map(|fault| format!("Schedule: {fault}")));
+    verdict.extend(comparison.caveats());
+    let mut parts = vec![summary(outcomes)];
+    parts.extend((!comparison.settings.is_empty()).then(|| settings(comparison)));
+    parts.push(causes(outcomes));
+    parts.push(dots(outcomes, "Write outage of each run", DotUnit::Seconds, 1, |run| {
+        run.write_outage_ns.as_ns() as f64 / 1e9
+    }));
+    if outcomes.iter().any(|outcome| outcome.tally.max(|run| run.lost_records) > 0) {
+        parts.push(dots(outcomes, "Acknowledged records lost in each run", DotUnit::Records, 2, |run| {
+            run.lost_records as f64
+        }));
+    }
+    parts.extend(outcomes.iter().filter(|it| !it.differences.is_empty()).map(|it| differences(&outcomes[0], it)));
+    let commands = outcomes.iter().filter_map(Outcome::worst_command);
+    let names: Vec<&str> = outcomes.iter().map(|outcome| outcome.variant.name.as_str()).collect();
+    sheet::html(&Sheet {
+        title: match names[..] {
+            ["first", "second"] => {
+                format!("Comparison of {} and {}", outcomes[0].variant.scenario.name, outcomes[1].variant.scenario.name)
+            }
+            _ => format!("Comparison of {} variants", names.len()),
+        },
+        verdict: verdict.join("\n"),
+        clean: status != Status::Fail,
+        parts,
+        commands: commands.map(|text| Command { what: "Repeat the worst run", text }).collect(),
+    })
+}
+
+fn row(name: &str, texts: impl IntoIterator<Item = String>) -> Row {
+    let cells = texts.into_iter().map(|text| Cell { text, ..Cell::default() }).collect();
+    Row { name: name.to_owned(), about: String::new(), cells }
+}
+
+fn summary(outcomes: &[Outcome]) -> Part {
+    let of = |outcome: &Outcome| {
+        let mut row = Row { about: outcome.variant.about.clone(), ..row(&outcome.variant.name, outcome.summary()) };
+        row.cells[0].tone = outcome.tally.status().map(tally::tone).unwrap_or_default();
+        row.cells[0].runs = outcome.tally.tones();
+        row
+    };
+    let (title, head) = ("Results (worst seed)".to_owned(), SUMMARY.map(str::to_owned).to_vec());
+    Part::Grid(Grid { title, corner: "variant", head, rows: outcomes.iter().map(of).collect() })
+}
+
+fn settings(comparison: &Comparison) -> Part {
+    let rows = comparison
+        .settings
+        .iter()
+        .map(|it| row(&it.key, it.values.iter().map(|it| it.as_deref().unwrap_or("-").to_owned())));
+    let head = comparison.outcomes.iter().map(|outcome| outcome.variant.name.clone()).collect();
+    Part::Grid(Grid { title: "Settings that differ".to_owned(), corner: "setting", head, rows: rows.collect() })
+}
+
+fn causes(outcomes: &[Outcome]) -> Part {
+    let of = |Outcome { variant, tally, .. }: &Outcome| {
+        let headline = tally.worst().map(|(_, run)| run.headline.clone()).unwrap_or_default();
+        row(&variant.name, [headline, tally.cause_lines().join("\n")])
+    };
+    let head = vec!["worst effect".to_owned(), "causes".to_owned()];
+    Part::Grid(Grid { title: "Causes".to_owned(), corner: "variant", head, rows: outcomes.iter().map(of).collect() })
+}
+
+/// Plots `value` for every run, labelled with the worst one from `column` of the summary.
+fn dots(outcomes: &[Outcome], title: &str, unit: DotUnit, column: usize, value: fn(&Metrics) -> f64) -> Part {
+    let of = |outcome: &Outcome| DotRow {
+        group: String::new(),
+        name: outcome.variant.name.clone(),
+        values: outcome.tally.0.iter().map(|(_, run)| Some(value(run))).collect(),
+        text: format!("worst: {}", outcome.summary()[column]),
+    };
+    Part::Dots(Dots { title: title.to_owned(), unit, rows: outcomes.iter().map(of).collect() })
+}
+
+fn differences(first: &Outcome, other: &Outcome) -> Part {
+    Part::Grid(Grid {
+        title: format!("Means of {} compared with {}", other.variant.name, first.variant.name),
+        corner: "metric",
+        head: results::headings(first, other),
+        rows: other.differences.iter().map(|it| row(it.label, results::cells(it))).collect(),
+    })
+}

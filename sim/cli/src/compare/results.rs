@@ -1,0 +1,157 @@
+//! The results of a comparison, and the tables that text and page share.
+
+use std::collections::BTreeMap;
+
+use faultline_analysis::story::{about, grouped};
+use faultline_campaigns::compare::{self, Difference, Numbers};
+use faultline_report::report::answer::{self, Metrics, Status};
+use faultline_report::report::text;
+use faultline_scenario::schedule::{Planned, Schedule};
+use faultline_scenario::settings;
+use faultline_types::time::Span;
+use serde_json::{Value, json};
+
+use super::variants::Variant;
+use crate::tally::Tally;
+
+/// Headings of [`Outcome::summary`].
+pub(super) const SUMMARY: [&str; 8] =
+    ["status", "write outage", "lost", "failed", "duplicated", "skipped", "split brain", "recovery"];
+
+/// A variant and its runs.
+pub(super) struct Outcome {
+    pub(super) variant: Variant,
+    pub(super) tally: Tally,
+    /// Comparison with the first variant; empty for the first itself.
+    pub(super) differences: Vec<Difference>,
+}
+
+/// All variants, the baseline first.
+pub(super) struct Comparison {
+    pub(super) outcomes: Vec<Outcome>,
+    pub(super) settings: Vec<settings::Difference>,
+    /// Number of seeds that every variant has run.
+    pub(super) seeds: u64,
+}
+
+impl Comparison {
+    /// Collects `runs`, in which variants take turns with the seeds from `first_seed` on. Seeds that an interrupt left
+    /// incomplete are dropped; returns `None` if that leaves none.
+    pub(super) fn new(
+        variants: Vec<Variant>,
+        first_seed: u64,
+        runs: BTreeMap<u64, (Numbers, Metrics)>,
+    ) -> Option<Self> {
+        let count = variants.len() as u64;
+        let mut by_seed: BTreeMap<u64, Vec<(Numbers, Metrics)>> = BTreeMap::new();
+        runs.into_iter().for_each(|(run, result)| by_seed.entry(first_seed + run / count).or_default().push(result));
+        by_seed.retain(|_, results| results.len() == variants.len());
+        let settings = settings::differences(&variants.iter().map(|variant| &variant.scenario).collect::<Vec<_>>());
+        let outcome = |(index, variant): (usize, Variant)| {
+            let pairs: Vec<_> = by_seed.values().map(|all| (all[0].0.clone(), all[index].0.clone())).collect();
+            let differences = if index == 0 { Vec::new() } else { compare::differences(&pairs) };
+            let tally = Tally(by_seed.iter().map(|(seed, all)| (*seed, all[index].1.clone())).collect());
+            Outcome { variant, tally, differences }
+        };
+        let outcomes = variants.into_iter().enumerate().map(outcome).collect();
+        (!by_seed.is_empty()).then_some(Self { outcomes, settings, seeds: by_seed.len() as u64 })
+    }
+
+    /// Describes the faults that all variants run under, one line each.
+    pub(super) fn schedule(&self) -> Vec<String> {
+        let scenario = &self.outcomes[0].variant.scenario;
+        let own = Schedule::new(scenario.faults.clone());
+        let is_random = scenario.chaos.is_some() || scenario.faults.iter().any(|fault| fault.choice.is_some());
+        let random = is_random.then(|| "faults generated from each seed".to_owned());
+        let fixed = own.faults.iter().filter(|_| scenario.faults.iter().all(|fault| fault.choice.is_none()));
+        fixed.map(|timed| text::fault(timed, scenario)).chain(random).collect()
+    }
+
+    /// Returns what limits the results: settings that are not simulated, and outages that outlast the run.
+    pub(super) fn caveats(&self) -> Vec<String> {
+        let mut all = Vec::new();
+        for gap in self.outcomes.iter().flat_map(|outcome| answer::not_simulated(&outcome.variant.scenario)) {
+            let line = format!("Not simulated: {gap}");
+            all.extend((!all.contains(&line)).then_some(line));
+        }
+        if self.outcomes[0].variant.scenario.faults.iter().any(Planned::is_permanent) {
+            all.push("After a permanent fault, an outage that does not end is measured until the run ends.".to_owned());
+        }
+        all
+    }
+
+    /// Returns the lines of `--format json`.
+    pub(super) fn json(&self) -> Vec<Value> {
+        let mut lines = Vec::new();
+        for (index, outcome) in self.outcomes.iter().enumerate() {
+            for difference in &outcome.differences {
+                let mut line = json!(difference);
+                line["variant"] = json!(index);
+                line["significant"] = json!(difference.has_interval().then(|| difference.is_sure()));
+                lines.push(line);
+            }
+        }
+        lines.extend(self.settings.iter().map(|it| json!({"type": "setting", "key": it.key, "values": it.values})));
+        for (index, Outcome { variant, tally, .. }) in self.outcomes.iter().enumerate() {
+            let count = |status| tally.count(|run| run.status == status);
+            let causes =
+                tally.causes().into_iter().map(|(it, runs)| json!({"id": it.id, "text": it.text, "runs": runs}));
+            lines.push(json!({
+                "type": "variant",
+                "index": index,
+                "name": variant.name,
+                "runs": tally.runs(),
+                "status": tally.status(),
+                "statuses": {"pass": count(Status::Pass), "degraded": count(Status::Degraded), "fail": count(Status::Fail)},
+                "causes": causes.collect::<Vec<_>>(),
+                "worst_seed": tally.worst().map(|(seed, _)| seed),
+                "worst": tally.worst().map(|(_, run)| run),
+                "not_simulated": answer::not_simulated(&variant.scenario),
+            }));
+        }
+        lines
+    }
+}
+
+impl Outcome {
+    /// Returns the worst value over all seeds for each heading of [`SUMMARY`].
+    pub(super) fn summary(&self) -> [String; SUMMARY.len()] {
+        let tally = &self.tally;
+        let span = |span: Span| if span == Span::ZERO { "none".to_owned() } else { about(span) };
+        let recovery = match tally.count(|run| !run.recovered) {
+            0 => about(tally.max(|run| run.recovery_ns).unwrap_or_default()),
+            runs if runs == tally.runs() => "never".to_owned(),
+            runs => format!("never in {runs} of {}", tally.runs()),
+        };
+        [
+            tally.status_text(),
+            span(tally.max(|run| run.write_outage_ns)),
+            grouped(tally.max(|run| run.lost_records)),
+            grouped(tally.max(|run| run.failed_sends)),
+            grouped(tally.max(|run| run.duplicates)),
+            grouped(tally.max(|run| run.skipped_records)),
+            span(tally.max(|run| run.split_brain_ns)),
+            recovery,
+        ]
+    }
+
+    /// Returns the command that repeats the worst run, if there is one.
+    pub(super) fn worst_command(&self) -> Option<String> {
+        let (seed, _) = self.tally.worst()?;
+        Some(self.variant.again.as_ref()?.with(&format!("--seed {seed}")))
+    }
+}
+
+/// Formats the two means, their difference and, with enough seeds, its confidence interval.
+pub(super) fn cells(difference: &Difference) -> Vec<String> {
+    let Difference { first, second, more, interval: (low, high), .. } = difference;
+    let doubt = if difference.is_sure() { "" } else { " (not significant)" };
+    let interval = difference.has_interval().then(|| format!("{low:+.2} to {high:+.2}{doubt}"));
+    [format!("{first:.2}"), format!("{second:.2}"), format!("{more:+.2}")].into_iter().chain(interval).collect()
+}
+
+/// Returns the headings of [`cells`].
+pub(super) fn headings(first: &Outcome, other: &Outcome) -> Vec<String> {
+    let interval = other.differences.iter().any(Difference::has_interval).then_some("95 % interval");
+    [&first.variant.name, &other.variant.name, "difference"].into_iter().chain(interval).map(str::to_owned).collect()
+}

@@ -1,0 +1,96 @@
+//! A comparison as text.
+
+use std::io::{self, Write};
+
+use faultline_analysis::story::many;
+use faultline_campaigns::compare::FEWEST_SEEDS;
+
+use super::results::{self, Comparison, SUMMARY};
+
+/// Widest value in the table of settings. A setting with a longer one gets a line for each variant.
+const WIDEST_VALUE: usize = 40;
+
+/// Writes what was run, the settings that differ, the results with their causes, and the differences.
+pub(super) fn write(comparison: &Comparison, out: &mut impl Write) -> io::Result<()> {
+    let outcomes = &comparison.outcomes;
+    let is_one_cluster = outcomes.iter().all(|it| it.variant.about == outcomes[0].variant.about);
+    for outcome in &outcomes[..if is_one_cluster { 1 } else { outcomes.len() }] {
+        let name = if is_one_cluster { "cluster" } else { &outcome.variant.name };
+        writeln!(out, "{name:<10} {}", outcome.variant.about)?;
+    }
+    comparison.schedule().iter().try_for_each(|fault| writeln!(out, "schedule   {fault}"))?;
+    settings(comparison, out)?;
+
+    writeln!(
+        out,
+        "\nResults (worst of {}; lost, failed, duplicated and skipped count records)",
+        many(comparison.seeds, "seed")
+    )?;
+    let rows = outcomes.iter().map(|it| row(&it.variant.name, it.summary()));
+    table(&[row("", SUMMARY.map(str::to_owned))].into_iter().chain(rows).collect::<Vec<_>>(), 2, out)?;
+    comparison.caveats().iter().try_for_each(|caveat| writeln!(out, "  {caveat}"))?;
+
+    for outcome in outcomes {
+        let Some((seed, worst)) = outcome.tally.worst() else { continue };
+        writeln!(out, "\n{}: {} (seed {seed})", outcome.variant.name, worst.headline)?;
+        outcome.tally.cause_lines().iter().try_for_each(|cause| writeln!(out, "  Cause    {cause}"))?;
+        outcome.worst_command().iter().try_for_each(|command| writeln!(out, "  Repeat   {command}"))?;
+    }
+
+    for outcome in outcomes.iter().filter(|outcome| !outcome.differences.is_empty()) {
+        writeln!(out, "\nMeans of {} compared with {}", outcome.variant.name, outcomes[0].variant.name)?;
+        let rows = outcome.differences.iter().map(|it| row(it.label, results::cells(it)));
+        table(
+            &[row("", results::headings(&outcomes[0], outcome))].into_iter().chain(rows).collect::<Vec<_>>(),
+            1,
+            out,
+        )?;
+    }
+    if comparison.seeds < FEWEST_SEEDS as u64 {
+        writeln!(out, "\nThe differences may be chance: confidence intervals need at least {FEWEST_SEEDS} seeds.")?;
+    }
+    Ok(())
+}
+
+fn settings(comparison: &Comparison, out: &mut impl Write) -> io::Result<()> {
+    if comparison.settings.is_empty() {
+        return writeln!(out, "\nSettings that differ: none");
+    }
+    writeln!(out, "\nSettings that differ")?;
+    let names: Vec<String> = comparison.outcomes.iter().map(|outcome| outcome.variant.name.clone()).collect();
+    let rows = comparison
+        .settings
+        .iter()
+        .map(|it| row(&it.key, it.values.iter().map(|it| it.as_deref().unwrap_or("-").to_owned())));
+    let (short, long): (Vec<_>, Vec<_>) =
+        rows.partition(|row| row[1..].iter().all(|value| value.chars().count() <= WIDEST_VALUE));
+    if !short.is_empty() {
+        let by_setting = [vec![row("", names.clone())], short].concat();
+        let by_variant: Vec<Vec<String>> =
+            (0..=names.len()).map(|column| by_setting.iter().map(|row| row[column].clone()).collect()).collect();
+        // The shorter of the two lists goes across.
+        table(if by_variant.len() > by_setting.len() { &by_variant } else { &by_setting }, usize::MAX, out)?;
+    }
+    for row in long {
+        writeln!(out, "  {}", row[0])?;
+        names.iter().zip(&row[1..]).try_for_each(|(name, value)| writeln!(out, "    {name}: {value}"))?;
+    }
+    Ok(())
+}
+
+fn row(name: &str, cells: impl IntoIterator<Item = String>) -> Vec<String> {
+    [name.to_owned()].into_iter().chain(cells).collect()
+}
+
+/// Writes rows of equal length. The first `words` columns are aligned left, the others right.
+fn table(rows: &[Vec<String>], words: usize, out: &mut impl Write) -> io::Result<()> {
+    let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0);
+    for row in rows {
+        let cell = |(column, text): (usize, &String)| match (width(column), column < words) {
+            (width, true) => format!("  {text:<width$}"),
+            (width, false) => format!("  {text:>width$}"),
+        };
+        writeln!(out, "{}", row.iter().enumerate().map(cell).collect::<String>().trim_end())?;
+    }
+    Ok(())
+}

@@ -1,0 +1,163 @@
+//! The scenarios that `sim compare` runs: one or two named ones, times the values of `--vary`.
+
+use faultline_import::{AnyKafka, Version};
+use faultline_report::report::text::members;
+use faultline_scenario::Scenario;
+use faultline_scenario::expect::Expect;
+
+use super::CompareArgs;
+use crate::cluster::Chosen;
+use crate::repeat::Again;
+use crate::{Failure, plan};
+
+/// Most variants of one comparison.
+const MOST: usize = 32;
+
+type Pair = (String, String);
+
+/// A setting and the values to try.
+#[derive(Clone, Debug)]
+pub struct Varied {
+    key: String,
+    values: Vec<String>,
+}
+
+impl Varied {
+    /// Parses `KEY=A,B,C`.
+    pub(super) fn parse(text: &str) -> Result<Self, String> {
+        let expected = "expected a key and two or more different values, such as min.insync.replicas=1,2,3";
+        let (key, list) = text.split_once('=').filter(|(key, _)| !key.trim().is_empty()).ok_or(expected)?;
+        let values: Vec<String> = list.split(',').map(|value| value.trim().to_owned()).collect();
+        let repeats = values.iter().enumerate().any(|(index, value)| values[..index].contains(value));
+        if values.len() < 2 || repeats {
+            Err(expected.to_owned())
+        } else {
+            Ok(Self { key: key.trim().to_owned(), values })
+        }
+    }
+}
+
+/// One of the compared scenarios.
+pub(super) struct Variant {
+    /// Label in tables: `first`, `acks=1`.
+    pub(super) name: String,
+    /// Origin and members of its cluster.
+    pub(super) about: String,
+    pub(super) scenario: Scenario,
+    /// Command that repeats one of its runs; `None` if it runs under another scenario's faults.
+    pub(super) again: Option<Again>,
+}
+
+/// Returns the variants, the baseline first, and the remarks to print above the comparison.
+///
+/// # Errors
+/// There are fewer than two or too many, or one of them is invalid.
+pub(super) fn all(args: &CompareArgs) -> Result<(Vec<Variant>, Vec<String>), Failure> {
+    check(args)?;
+    let mut sources = vec![("first", args.first.as_deref(), args.first_version.as_deref())];
+    sources.extend(args.second.as_deref().map(|name| ("second", Some(name), args.second_version.as_deref())));
+    let (mut variants, mut remarks) = (Vec::<Variant>::new(), Vec::new());
+    for (label, named, release) in sources {
+        for pairs in combinations(&args.vary)? {
+            let Chosen { mut scenario, words, remarks: mut own, .. } = choose(args, (label, named, release), &pairs)?;
+            let origin = named.filter(|_| !args.cluster.has_files());
+            if args.second.is_some() && !scenario.others.is_empty() {
+                let what = "has several clusters; compare its settings with --vary, or write one cluster into a file of its own";
+                return Err(Failure::Input(format!("{}: {what}", scenario.name)));
+            }
+            // A built-in scenario's expectations describe its own faults and settings. Those in a user's file are SLOs.
+            if origin.is_some_and(|name| faultline_scenario::library::find(name).is_ok()) {
+                scenario = scenario.in_each_cluster(|it| {
+                    it.expect = Expect { known_breaches: it.expect.known_breaches.clone(), ..Expect::default() };
+                });
+            }
+            let borrows_faults = label == "second" && args.cut.cut.is_none();
+            if borrows_faults {
+                let (under, more) = scenario.under_faults_of(&variants[0].scenario).map_err(Failure::Input)?;
+                scenario = under;
+                own.extend(more);
+            }
+            let mut scenario = args.cut.apply(scenario, &mut own)?;
+            plan::change(&mut scenario, &args.changes)?;
+            // The table of settings replaces the lines about varied values.
+            for remark in own.into_iter().filter(|remark| pairs.is_empty() || !remark.starts_with("changed: ")) {
+                let is_own = args.second.is_some() && remark.starts_with("changed: ");
+                let remark =
+                    if is_own { remark.replacen("changed", &format!("changed in the {label}"), 1) } else { remark };
+                remarks.extend((!remarks.contains(&remark)).then_some(remark));
+            }
+            let settings = pairs.iter().map(|(key, value)| format!("{key}={value}"));
+            let name: Vec<String> =
+                args.second.as_ref().map(|_| label.to_owned()).into_iter().chain(settings).collect();
+            let clusters: Vec<String> =
+                scenario.cluster_ids().map(|id| members(&scenario.seen_from(id).cluster)).collect();
+            let about = format!("{}: {}", origin.unwrap_or("your cluster"), clusters.join("; "));
+            let again = (!borrows_faults).then(|| Again::run(&[words, vec!["--keep-going".to_owned()]].concat()));
+            variants.push(Variant { name: name.join(" "), about, scenario, again });
+        }
+    }
+    if args.second.is_none() && variants.iter().all(|variant| variant.scenario == variants[0].scenario) {
+        let why = "the values mean the same, or another flag overrides them";
+        return Err(Failure::Input(format!("--vary {}: all variants are identical; {why}", args.vary[0].key)));
+    }
+    if !args.vary.is_empty() && !args.cluster.onto.set.is_empty() {
+        let settings: Vec<String> = args.cluster.onto.set.iter().map(|(key, value)| format!("{key}={value}")).collect();
+        remarks.push(format!("changed in all variants: {}", settings.join("; ")));
+    }
+    Ok((variants, remarks))
+}
+
+fn check(args: &CompareArgs) -> Result<(), Failure> {
+    let has_files = args.cluster.has_files();
+    let why = if args.first.is_none() && !has_files || args.second.is_none() && args.vary.is_empty() {
+        "expected two scenarios, or one scenario or --cluster FILES with --vary: `sim compare three-zones --vary acks=1,all`"
+    } else if has_files && args.second.is_some() {
+        "--cluster replaces the cluster of both scenarios; use --vary, or `sim import` the files and name the result"
+    } else if has_files && args.first_version.is_some() {
+        "--first-version needs a scenario; with --cluster, use --kafka-version or --vary kafka.version=A,B"
+    } else {
+        return Ok(());
+    };
+    Err(Failure::Input(why.to_owned()))
+}
+
+/// Returns every combination of the varied values; one empty combination without `--vary`.
+fn combinations(varied: &[Varied]) -> Result<Vec<Vec<Pair>>, Failure> {
+    let count = varied.iter().fold(1_usize, |count, one| count.saturating_mul(one.values.len()));
+    if count > MOST {
+        return Err(Failure::Input(format!("--vary: {count} combinations; at most {MOST} can be compared")));
+    }
+    let mut all = vec![Vec::new()];
+    for (index, Varied { key, values }) in varied.iter().enumerate() {
+        if varied[..index].iter().any(|other| other.key == *key) {
+            return Err(Failure::Input(format!("--vary {key}: given twice; list its values in one flag")));
+        }
+        let extend = |pairs: &Vec<Pair>| {
+            let with = |value: &String| [pairs.clone(), vec![(key.clone(), value.clone())]].concat();
+            values.iter().map(with).collect::<Vec<_>>()
+        };
+        all = all.iter().flat_map(extend).collect();
+    }
+    Ok(all)
+}
+
+/// Loads one variant. The varied values join those of `--set`, so that they are validated together.
+fn choose(args: &CompareArgs, source: (&str, Option<&str>, Option<&str>), pairs: &[Pair]) -> Result<Chosen, Failure> {
+    let (label, named, release) = source;
+    let mut cluster = args.cluster.clone();
+    cluster.onto.set.extend(pairs.iter().cloned());
+    let flag = format!("--{label}-version");
+    if let Some(release) = release {
+        let version = Version::parse(release, AnyKafka::parse);
+        cluster.kafka_version = Some(version.map_err(|why| Failure::Input(format!("{flag} {release}: {why}")))?);
+    }
+    cluster.choose_with_wan(named, "", args.cut.cut.is_some()).map_err(|failure| match failure {
+        Failure::Input(why) if release.is_some() && why.starts_with("--kafka-version") => {
+            Failure::Input(why.replacen("--kafka-version", &flag, 1))
+        }
+        Failure::Input(why) if pairs.iter().any(|(key, _)| why.starts_with(&format!("--set {key}="))) => {
+            Failure::Input(why.replacen("--set", "--vary", 1))
+        }
+        other => other,
+    })
+}

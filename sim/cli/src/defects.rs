@@ -1,0 +1,203 @@
+//! `sim defects`: the switches, and proof that each breaks its law.
+
+use std::io::Write;
+
+use clap::{Args, Subcommand};
+use faultline_scenario::Scenario;
+use faultline_scenario::library::{self, Entry};
+use faultline_scenario::scenario::Demonstration;
+use faultline_scenario::schedule::Schedule;
+use faultline_types::defect::Defect;
+
+use super::args::Format;
+use super::campaign::Work;
+use super::hunt::HuntArgs;
+use super::table::{Column, Table, numbers, words};
+use super::{Exit, Failure, campaign, hunt, input, output};
+
+/// What to do with defects.
+#[derive(Debug, Subcommand)]
+pub enum DefectsCommand {
+    /// Id, switch, ticket, law, first releases with the repaired rule, and the scenarios that show it.
+    List,
+    /// Run the scenarios about defects: each must break its law with its switches on, and no law without.
+    Verify(VerifyArgs),
+    /// Switch one defect on at a time and fuzz until something breaks: schedules and seconds to the first failure, share of failing
+    /// schedules with its 95 % interval, and what the failure shrinks to.
+    Hunt(Box<HuntArgs>),
+}
+
+/// `sim defects verify`.
+#[derive(Debug, Args)]
+pub struct VerifyArgs {
+    /// One of the scenarios; default is all.
+    pub scenario: Option<String>,
+    /// Seeds `A..B`, B excluded, that must pass with every known bug fixed.
+    #[arg(long, default_value = "0..20", value_parser = super::changes::seeds)]
+    pub seeds: (u64, u64),
+    /// Runs at a time; 0 is one per core.
+    #[arg(long, default_value_t = 0)]
+    pub jobs: usize,
+}
+
+/// Lists the defects or verifies them.
+///
+/// # Errors
+/// There is no such scenario, or the output cannot be written.
+pub(super) fn defects(command: &DefectsCommand) -> Result<Exit, Failure> {
+    match command {
+        DefectsCommand::List => list(&mut output::report(Format::Text)),
+        DefectsCommand::Verify(args) => verify(args),
+        DefectsCommand::Hunt(args) => hunt::hunt(args),
+    }
+}
+
+/// The scenarios of the library that switch a defect on, by name.
+pub(super) fn scenarios_about(defect: Defect) -> Result<Vec<&'static str>, Failure> {
+    let mut names = Vec::new();
+    for entry in library::defects() {
+        let scenario = entry.scenario().map_err(|errors| input::list(&errors))?;
+        if scenario.defects().has(defect) {
+            names.push(entry.name);
+        }
+    }
+    Ok(names)
+}
+
+const LIST: &[Column] = &[
+    words("id", 5),
+    words("mark", 4),
+    words("switch", 36),
+    words("ticket", 44),
+    words("law", 24),
+    words("fixed in", 30),
+    words("scenario", 36),
+];
+
+fn list(out: &mut impl Write) -> Result<Exit, Failure> {
+    let table = Table::new(LIST);
+    table.head(out)?;
+    for defect in Defect::ALL {
+        let facts = defect.facts();
+        let law = facts.laws.first().copied().unwrap_or_default();
+        let scenarios = scenarios_about(*defect)?.join(", ");
+        let mark = facts.mark.map_or_else(|| "-".to_owned(), |mark| mark.to_string());
+        table.row(&[facts.id, &mark, facts.word, facts.ticket, law, facts.fixed_in, &scenarios], out)?;
+    }
+    Ok(Exit::Clean)
+}
+
+/// What the seeds of one scenario showed.
+struct Finding {
+    /// Seeds that broke the law with the switches on, and the first of them.
+    with: (u64, Option<u64>),
+    /// Seeds that broke any law with everything repaired, and what the first of them broke.
+    without: (u64, Option<String>),
+}
+
+const VERIFIED: &[Column] = &[
+    words("scenario", 36),
+    words("law", 26),
+    numbers("on: broken", 14),
+    numbers("first", 6),
+    numbers("off: broken", 16),
+];
+
+impl Finding {
+    /// Its row of the table.
+    fn tell(&self, name: &str, shown: &Demonstration, seeds: u64, out: &mut impl Write) -> std::io::Result<()> {
+        let on = format!("{} of {}", self.with.0, shown.within);
+        let first = self.with.1.map_or_else(|| "-".to_owned(), |seed| seed.to_string());
+        let off = format!("{} of {seeds}", self.without.0);
+        Table::new(VERIFIED).row(&[name, &shown.law, &on, &first, &off], out)?;
+        if let Some(wrong) = &self.without.1 {
+            writeln!(out, "    repaired, {wrong}")?;
+        }
+        out.flush()
+    }
+}
+
+/// Whether a seed of the scenario breaks the law.
+fn breaks(scenario: &Scenario, law: &str, seed: u64) -> bool {
+    let finished = campaign::watch(scenario, seed, &mut |_| {});
+    campaign::broken(&finished).any(|(name, _)| name == law)
+}
+
+/// The seed of a run that was given none: of a scenario that shows a defect in one of several seeds the first that does, else 0.
+pub(super) fn first_seed(scenario: &Scenario) -> u64 {
+    let Some(shown) = scenario.demonstrates.as_ref().filter(|shown| shown.within > 1) else { return 0 };
+    (0..shown.within.into()).find(|seed| breaks(scenario, &shown.law, *seed)).unwrap_or(0)
+}
+
+/// The same for whoever needs the schedule alone. Where all those seeds draw the same one, no run has to tell them apart.
+pub(super) fn first_schedule(scenario: &Scenario) -> u64 {
+    let within = scenario.demonstrates.as_ref().map_or(1, |shown| shown.within);
+    let first = Schedule::draw(scenario, 0);
+    let is_one = (1..within).all(|seed| Schedule::draw(scenario, seed.into()) == first);
+    if is_one { 0 } else { first_seed(scenario) }
+}
+
+fn examine(scenario: &Scenario, law: &str, within: u64, seeds: (u64, u64), work: &Work) -> Finding {
+    let hits = work.map(0..within, |seed| breaks(scenario, law, seed));
+    let first = hits.iter().find(|(_, hit)| **hit).map(|(seed, _)| *seed);
+    let repaired = scenario.repaired();
+    let wrong = work.map(seeds.0..seeds.1, |seed| {
+        let finished = campaign::watch(&repaired, seed, &mut |_| {});
+        campaign::broken(&finished).next().map(|(name, what)| format!("seed {seed}: {name}: {what}"))
+    });
+    let wrong: Vec<String> = wrong.into_values().flatten().collect();
+    Finding {
+        with: (hits.values().filter(|hit| **hit).count() as u64, first),
+        without: (wrong.len() as u64, wrong.into_iter().next()),
+    }
+}
+
+fn verify(args: &VerifyArgs) -> Result<Exit, Failure> {
+    let entries: Vec<&Entry> = match &args.scenario {
+        Some(name) => vec![library::find(name).map_err(Failure::Input)?],
+        None => library::defects().iter().collect(),
+    };
+    let scenarios = entries.into_iter().map(about).collect::<Result<Vec<_>, _>>()?;
+    let runs = scenarios
+        .iter()
+        .map(|(_, shown)| (args.seeds.1 - args.seeds.0).saturating_add(shown.within.into()))
+        .fold(0, u64::saturating_add);
+    let work = Work::new(runs, args.jobs)?;
+    let mut out = output::report(Format::Text);
+    Table::new(VERIFIED).head(&mut out)?;
+    let mut clean = true;
+    for (scenario, shown) in &scenarios {
+        let within = u64::from(shown.within);
+        let finding = examine(scenario, &shown.law, within, args.seeds, &work);
+        if work.is_interrupted() {
+            // A row of fewer seeds than its neighbours' would be taken for one like them.
+            break;
+        }
+        clean &= finding.with.0 > 0 && finding.without.0 == 0;
+        work.aside(|| finding.tell(&scenario.name, shown, args.seeds.1 - args.seeds.0, &mut out))?;
+    }
+    let verdict = if clean { Exit::Clean } else { Exit::Broken };
+    Ok(work.end().unwrap_or(verdict))
+}
+
+/// The scenario of an entry, and the law that it is to break.
+fn about(entry: &Entry) -> Result<(Scenario, Demonstration), Failure> {
+    let scenario = entry.scenario().map_err(|errors| input::list(&errors))?;
+    let shown =
+        scenario.demonstrates.clone().filter(|_| scenario.defects().iter().next().is_some()).ok_or_else(|| {
+            let what = "demonstrates no defect; `sim defects list` names those that do";
+            Failure::Input(format!("`{}` {what}", entry.name))
+        })?;
+    Ok((scenario, shown))
+}
+
+#[test]
+fn a_scenario_about_a_defect_runs_with_a_seed_that_shows_it() {
+    let scenario = |name| library::find(name).expect("built in").scenario().expect("valid");
+    let about = scenario("truncate-after-role-change");
+    assert!(breaks(&about, "R-LEADER-APPEND-ONLY", first_seed(&about)));
+    assert_eq!(first_seed(&scenario("stretch-cluster")), 0);
+    // What it shows depends on the seed, its faults do not.
+    let lately = scenario("late-update-metadata");
+    assert_eq!(first_schedule(&lately), 0);
+}

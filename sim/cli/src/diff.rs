@@ -1,0 +1,184 @@
+//! `sim diff`.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write as _;
+use std::io::Write;
+
+use clap::Args;
+use faultline_analysis::story::many;
+use faultline_analysis::story::timeline::Line;
+use faultline_report::report::outcome::{Report, Reporter};
+use faultline_report::report::text::{self, moment};
+use faultline_report::report::verdict;
+use faultline_report::travel::doctor::{self, Diagnosis};
+use faultline_scenario::settings::{self, Difference};
+use faultline_types::time::Instant;
+
+use super::args::Format;
+use super::plan::{self, Plan};
+use super::set::{self, SetArgs};
+use super::{Exit, Failure, output, tell};
+
+/// Lines of each timeline that are printed; further ones are counted.
+const MOST: usize = 12;
+
+/// Arguments of `sim diff`.
+#[derive(Debug, Args)]
+pub struct DiffArgs {
+    /// A replay file, or a scenario by name or file, optionally with a seed: `stretch-cluster@7`.
+    pub one: String,
+    /// The run to compare it with. Default, with `--set`: the first one.
+    #[arg(required_unless_present = "set")]
+    pub other: Option<String>,
+    /// Override a setting of the second run: `sim diff acks-1-loss --set acks=all`. Repeatable.
+    #[arg(long, value_name = "KEY=VALUE", value_parser = set::pair)]
+    pub set: Vec<(String, String)>,
+}
+
+/// Prints the inputs in which two runs differ, their first differing event, and the result of each.
+///
+/// # Errors
+/// There is no such run, or the output cannot be written.
+pub(super) fn diff(args: &DiffArgs) -> Result<Exit, Failure> {
+    let one = run_of(&args.one, &SetArgs::default())?;
+    let other = run_of(args.other.as_ref().unwrap_or(&args.one), &SetArgs { set: args.set.clone() })?;
+    let mut out = output::report(Format::Text);
+    write!(out, "{}", inputs(&one, &other))?;
+    if one.seeds.start_up != other.seeds.start_up {
+        let hint = "To see the effect of one setting, keep the seed and add `--set KEY=VALUE`.";
+        writeln!(out, "\nThe seeds differ, so the runs differ from their first event. {hint}")?;
+    } else if !first_difference(&one, &other, &mut out)? {
+        return Ok(Exit::Clean);
+    }
+    let ((first, end), (second, other_end)) = (told(&one), told(&other));
+    let same = first.iter().zip(&second).take_while(|(a, b)| a.topic == b.topic && a.text == b.text).count();
+    let next = [(&first, &one), (&second, &other)].map(|(lines, plan)| Some(lines.get(same)?.at - start(plan)));
+    match next.into_iter().flatten().min() {
+        Some(at) => writeln!(out, "\nThe timelines first differ at {} s.", moment(Instant::ZERO + at, Instant::ZERO))?,
+        None => writeln!(out, "\nThe timelines list the same events.")?,
+    }
+    for (name, lines, end, plan) in [("first", first, end, &one), ("second", second, other_end, &other)] {
+        let what = if same == 0 { "" } else { ", from the first line that differs" };
+        writeln!(out, "\nTimeline of the {name} run, {}{what}", title(plan))?;
+        for line in lines.iter().skip(same).take(MOST) {
+            writeln!(out, "  {:>10}  {:<10} {}", moment(line.at, start(plan)), line.topic, line.text)?;
+        }
+        if lines.len() > same + MOST {
+            writeln!(out, "  {:>10}  and {}", "", many((lines.len() - same - MOST) as u64, "more line"))?;
+        }
+        write!(out, "{end}")?;
+    }
+    Ok(Exit::Clean)
+}
+
+fn start(plan: &Plan) -> Instant {
+    Instant::ZERO + plan.scenario.phases.warm_up
+}
+
+/// Prints the first event in which the runs differ. Returns whether there is one.
+fn first_difference(one: &Plan, other: &Plan, out: &mut impl Write) -> std::io::Result<bool> {
+    let deployment = one.scenario.deployment();
+    match doctor::compare_runs(&|| one.begin(), &|| other.begin(), Instant::MAX) {
+        Diagnosis::Deterministic { compared, fingerprint } => {
+            writeln!(out, "\nThey are the same run: {compared} identical events, fingerprint {fingerprint:016x}")?;
+            return Ok(false);
+        }
+        Diagnosis::Parted(difference) => {
+            let at = difference.at().map_or_else(String::new, |at| {
+                let phase = if at < start(one) { " (during the warm-up)" } else { "" };
+                format!(" at {} s{phase}", moment(at, start(one)))
+            });
+            writeln!(out, "\nThe runs diverge{at}, after {}", many(difference.agreed, "identical event"))?;
+            write!(out, "{}", doctor::sides(&difference, start(one), &|id| deployment.name(id).to_owned()))?;
+        }
+        Diagnosis::Remembers { process, until } => {
+            let (who, at) = (deployment.name(process), moment(until, start(one)));
+            let phase = if until < start(one) { " (during the warm-up)" } else { "" };
+            writeln!(out, "\nThe runs diverge by {at} s{phase}: the state of {who} differs")?;
+        }
+    }
+    Ok(true)
+}
+
+fn title(plan: &Plan) -> String {
+    format!("{} (seed {})", plan.scenario.name, plan.seeds)
+}
+
+/// A file may have an `@` in its name, so that is looked at first.
+fn run_of(typed: &str, set: &SetArgs) -> Result<Plan, Failure> {
+    let seeded = typed.rsplit_once('@').and_then(|(name, seed)| Some((name, seed.parse().ok()?)));
+    match seeded {
+        Some((name, seed)) if !std::path::Path::new(typed).exists() => plan::named(name, Some(seed), set),
+        _ => plan::named(typed, None, set),
+    }
+}
+
+fn told(plan: &Plan) -> (Vec<Line>, String) {
+    let mut reporter = Reporter::new(&plan.scenario);
+    let (finished, _) = tell::finish(plan.begin(), &mut reporter);
+    let Report { answer, mut timeline } = reporter.finish(&finished);
+    // No two warm-ups are alike to the millisecond, and they are not the question.
+    timeline.retain(|line| line.at >= finished.start);
+    (timeline, verdict::text(&answer, &finished.judgement, false))
+}
+
+/// Lists the settings, faults, expectations and seeds in which the runs differ.
+fn inputs(one: &Plan, other: &Plan) -> String {
+    let rest = |plan: &Plan| {
+        let mut values = flat(&plan.scenario.to_yaml());
+        values.retain(|field, _| field.split('.').any(|part| part == "expect") || field == "rollback");
+        values.insert("seed".to_owned(), plan.seeds.to_string());
+        for timed in &plan.schedule.faults {
+            values.insert(format!("fault {}", timed.id), text::fault(timed, &plan.scenario));
+        }
+        values
+    };
+    let (first, second) = (rest(one), rest(other));
+    let keys: BTreeSet<&String> = first.keys().chain(second.keys()).collect();
+    let others = keys
+        .into_iter()
+        .filter(|key| first.get(*key) != second.get(*key))
+        .map(|key| Difference { key: key.clone(), values: vec![first.get(key).cloned(), second.get(key).cloned()] });
+    let mut out = String::new();
+    for Difference { key, values } in settings::differences(&[&one.scenario, &other.scenario]).into_iter().chain(others)
+    {
+        let [first, second] = [0, 1].map(|index| values[index].as_deref().unwrap_or("-"));
+        let _ = writeln!(out, "  {key}\n    first    {first}\n    second   {second}");
+    }
+    if out.is_empty() { "\nThe inputs are the same.\n".to_owned() } else { format!("\nInputs that differ\n{out}") }
+}
+
+/// A scenario file as we write it, each value with its whole path: `cluster.zookeeper.options.tickTime`.
+fn flat(yaml: &str) -> BTreeMap<String, String> {
+    let mut path: Vec<String> = Vec::new();
+    let mut items = 0;
+    let mut out = BTreeMap::new();
+    for line in yaml.lines() {
+        let text = line.trim_start();
+        path.truncate((line.len() - text.len()) / 2);
+        let (name, value) = match text.strip_prefix("- ") {
+            Some(item) => {
+                items += 1;
+                (items.to_string(), item)
+            }
+            None => {
+                items = 0;
+                let (name, value) = text.split_once(':').unwrap_or((text, ""));
+                (name.to_owned(), value.trim())
+            }
+        };
+        path.push(name);
+        if !value.is_empty() {
+            out.insert(path.join("."), value.to_owned());
+        }
+    }
+    out
+}
+
+#[test]
+fn settings_have_their_whole_path() {
+    let yaml = "name: x\ntopology:\n  links:\n    - {a: 1}\n    - {a: 2}\n  sites: [a]\n";
+    let all = flat(yaml);
+    let all: Vec<_> = all.iter().map(|(name, value)| format!("{name} = {value}")).collect();
+    assert_eq!(all, ["name = x", "topology.links.1 = {a: 1}", "topology.links.2 = {a: 2}", "topology.sites = [a]"]);
+}

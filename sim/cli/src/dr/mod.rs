@@ -1,0 +1,266 @@
+//! `sim dr`: RTO, RPO and lost records of each disaster recovery strategy.
+
+mod page;
+mod text;
+
+use std::io::{self, Write};
+use std::path::PathBuf;
+
+use clap::{Args, ValueEnum};
+use faultline_scenario::Scenario;
+use faultline_scenario::units::parse_span;
+use faultline_studies::dr::disaster::{Disaster, Operator};
+use faultline_studies::dr::figures::{Figures, WayBack};
+use faultline_studies::dr::measure;
+use faultline_studies::dr::strategy::Strategy;
+use faultline_types::time::Span;
+use serde_json::json;
+
+use super::campaign::Work;
+use super::changes::seeds;
+use super::cluster::ClusterArgs;
+use super::{Exit, Failure, output};
+
+/// `sim dr`.
+#[derive(Debug, Args)]
+pub struct DrArgs {
+    /// Built-in scenario or scenario file, run with every strategy that its topology supports.
+    /// Default: one built-in scenario for each strategy.
+    pub scenario: Option<String>,
+    /// Cluster configuration files, instead of a scenario.
+    #[command(flatten)]
+    pub cluster: ClusterArgs,
+    /// Seeds `A..B`, B excluded. With all strategies and disasters, a seed takes up to a minute of CPU time.
+    #[arg(long, default_value = "0..2", value_parser = seeds)]
+    pub seeds: (u64, u64),
+    /// Run only this strategy.
+    #[arg(long, value_parser = strategy)]
+    pub strategy: Option<Strategy>,
+    /// Run only this disaster. A network partition may have any length, such as `cut-30s`.
+    #[arg(long, value_parser = disaster)]
+    pub disaster: Option<Disaster>,
+    /// Time until an alert reaches an operator.
+    #[arg(long, value_name = "A..B", default_value = "30s..2m", value_parser = range)]
+    pub detect: (Span, Span),
+    /// Time to decide on a failover.
+    #[arg(long, value_name = "A..B", default_value = "2m..10m", value_parser = range)]
+    pub decide: (Span, Span),
+    /// Time until clients have resolved the new address and started.
+    #[arg(long, value_name = "A..B", default_value = "30s..90s", value_parser = range)]
+    pub names: (Span, Span),
+    /// Time to provision a new cluster for a restore from backup.
+    #[arg(long, value_name = "A..B", default_value = "20m..1h", value_parser = range)]
+    pub provision: (Span, Span),
+    /// Time from the failover (without one, from the disaster) until the lost site returns. Real sites take longer, which
+    /// leaves more records to reconcile.
+    #[arg(long, value_name = "A..B", default_value = "5m..15m", value_parser = range)]
+    pub returns: (Span, Span),
+    /// Interval between backups.
+    #[arg(long, value_name = "SPAN", default_value = "10m", value_parser = span)]
+    pub backup_every: Span,
+    /// Parallel runs; 0 means one per core.
+    #[arg(long, default_value_t = 0)]
+    pub jobs: usize,
+    /// Also write an HTML report with one dot per run.
+    #[arg(long, value_name = "FILE")]
+    pub page: Option<PathBuf>,
+    /// Output format.
+    #[arg(long, value_enum, default_value_t = TableFormat::Text)]
+    pub format: TableFormat,
+}
+
+/// Output format of a table.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum TableFormat {
+    /// Markdown tables.
+    Text,
+    /// JSON Lines, one line per run.
+    Json,
+    /// CSV with a header, one row per run.
+    Csv,
+}
+
+/// Results of one strategy in one disaster, by seed.
+struct Cell {
+    strategy: Strategy,
+    disaster: Disaster,
+    figures: Vec<(u64, Figures)>,
+}
+
+/// Measures and prints.
+///
+/// # Errors
+/// The scenario fits no strategy, or the output cannot be written.
+pub(super) fn dr(args: &DrArgs) -> Result<Exit, Failure> {
+    let operator = Operator {
+        detect: args.detect,
+        decide: args.decide,
+        names: args.names,
+        provision: args.provision,
+        backup_every: args.backup_every,
+        returns: args.returns,
+    };
+    let strategies = strategies(args)?;
+    let disasters = args.disaster.map_or_else(|| Disaster::ALL.to_vec(), |one| vec![one]);
+    let (from, to) = args.seeds;
+    let seeds = to - from;
+    // The last strategies take longest: they go first, so that no core waits for one of them in the end.
+    let task = |number: u64| (strategies.len() - 1 - (number / seeds) as usize, from + number % seeds);
+    let all = seeds.saturating_mul(strategies.len() as u64);
+    let work = Work::new(all, args.jobs)?;
+    let runs = work.map(0..all, |number| {
+        let (index, seed) = task(number);
+        let (strategy, scenario) = &strategies[index];
+        measure(scenario, *strategy, &disasters, &operator, seed)
+    });
+    let cell = |(strategy, _): &(Strategy, Scenario), disaster: &Disaster| Cell {
+        strategy: *strategy,
+        disaster: *disaster,
+        figures: Vec::new(),
+    };
+    let mut cells: Vec<Cell> =
+        strategies.iter().flat_map(|one| disasters.iter().map(move |disaster| cell(one, disaster))).collect();
+    for (number, figures) in runs {
+        let (index, seed) = task(number);
+        let own = &mut cells[index * disasters.len()..][..disasters.len()];
+        for (cell, figures) in own.iter_mut().zip(figures.map_err(Failure::Input)?) {
+            cell.figures.push((seed, figures));
+        }
+    }
+    let interrupted = work.end();
+    let mut out = output::stdout();
+    match args.format {
+        TableFormat::Text => text::write(&mut out, &cells, to - from)?,
+        TableFormat::Json => json_lines(&mut out, &cells)?,
+        TableFormat::Csv => csv(&mut out, &cells)?,
+    }
+    out.flush()?;
+    let page = output::page(args.page.as_deref(), || page::html(&cells, to - from));
+    Ok(interrupted.unwrap_or(Exit::Clean).despite(page.err()))
+}
+
+/// Returns the requested strategies, each with its scenario.
+fn strategies(args: &DrArgs) -> Result<Vec<(Strategy, Scenario)>, Failure> {
+    let wanted = args.strategy.map_or_else(|| Strategy::ALL.to_vec(), |one| vec![one]);
+    if args.scenario.is_none() && !args.cluster.has_files() {
+        return wanted.into_iter().map(|it| Ok((it, args.cluster.apply_to_default(it.scenario())?))).collect();
+    }
+    let chosen = args.cluster.choose(args.scenario.as_deref(), "")?;
+    chosen.remarks.iter().for_each(output::say);
+    let (mut fitting, mut others) = (Vec::new(), Vec::new());
+    for strategy in wanted {
+        let (scenario, waiting) = strategy.adapted(&chosen.scenario);
+        match strategy.fits(&scenario) {
+            Ok(()) => {
+                for cluster in waiting {
+                    output::say(format!(
+                        "assumed: clients of {cluster} stand by until the failover (`begins: fail-over`)"
+                    ));
+                }
+                fitting.push((strategy, scenario));
+            }
+            Err(needs) => others.push(format!("{} needs {needs}", strategy.word())),
+        }
+    }
+    if fitting.is_empty() {
+        let what =
+            format!("{}: no disaster recovery strategy applies\n  {}", chosen.scenario.name, others.join("\n  "));
+        return Err(Failure::Input(what));
+    }
+    others.iter().for_each(|other| output::say(format!("skipped: {other}")));
+    Ok(fitting)
+}
+
+fn json_lines(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
+    for Cell { strategy, disaster, figures } in cells {
+        for (seed, figures) in figures {
+            let line = json!({
+                "type": "disaster",
+                "strategy": strategy.word(),
+                "disaster": disaster.word(),
+                "seed": seed,
+                "rto_ns": figures.rto,
+                "rpo_ns": figures.rpo,
+                "write_outage_ns": figures.write_outage,
+                "lost": figures.lost,
+                "stranded": figures.stranded,
+                "again": figures.again,
+                "skipped": figures.skipped,
+                "apart": figures.apart,
+                "behind": figures.behind.map(|(records, age)| json!({"records": records, "age_ns": age})),
+                "between_sites": figures.between_sites,
+                "copies": figures.copies,
+                "back": figures.back.map(|back| json!({
+                    "copied_ns": back.copied,
+                    "rto_ns": back.rto,
+                    "left": back.left,
+                    "duplicates": back.duplicates,
+                    "reordered": back.reordered,
+                    "again": back.again,
+                })),
+            });
+            writeln!(out, "{line}")?;
+        }
+    }
+    Ok(())
+}
+
+fn csv(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
+    writeln!(
+        out,
+        "strategy,disaster,seed,rto_ms,rpo_ms,lost,stranded,again,skipped,between_sites,copies,apart,\
+         back_copied_ms,back_rto_ms,back_left,back_duplicates,back_reordered,back_again,write_outage_ms"
+    )?;
+    for Cell { strategy, disaster, figures } in cells {
+        for (seed, f) in figures {
+            // Empty where writes did not come back.
+            let rto = f.rto.map_or_else(String::new, |rto| rto.as_ms().to_string());
+            let (strategy, disaster, rpo) = (strategy.word(), disaster.word(), f.rpo.as_ms());
+            writeln!(
+                out,
+                "{strategy},{disaster},{seed},{rto},{rpo},{},{},{},{},{},{},{},{},{}",
+                f.lost,
+                f.stranded,
+                f.again,
+                f.skipped,
+                f.between_sites,
+                f.copies,
+                f.apart,
+                back_as_values(f.back),
+                f.write_outage.as_ms()
+            )?;
+        }
+    }
+    Ok(())
+}
+
+fn strategy(word: &str) -> Result<Strategy, String> {
+    let words = || Strategy::ALL.map(Strategy::word).join(", ");
+    Strategy::ALL.into_iter().find(|known| known.word() == word).ok_or_else(|| format!("expected one of {}", words()))
+}
+
+fn disaster(word: &str) -> Result<Disaster, String> {
+    let words = || Disaster::ALL.map(Disaster::word).join(", ");
+    let cut = word.strip_prefix("cut-").and_then(parse_span).map(Disaster::Cut);
+    let known = cut.or_else(|| Disaster::ALL.into_iter().find(|known| known.word() == word));
+    known.ok_or_else(|| format!("expected one of {}, or a cut of another length, such as cut-30s", words()))
+}
+
+fn span(text: &str) -> Result<Span, String> {
+    parse_span(text)
+        .filter(|span| *span > Span::ZERO)
+        .ok_or_else(|| "expected a positive duration, such as 10m".to_owned())
+}
+
+fn range(text: &str) -> Result<(Span, Span), String> {
+    let (low, high) = text.split_once("..").unwrap_or((text, text));
+    let both = parse_span(low).zip(parse_span(high)).filter(|(low, high)| low <= high);
+    both.ok_or_else(|| "expected a duration or a range of durations, such as 30s..2m".to_owned())
+}
+
+/// Formats the failback columns, which are empty without a failback.
+fn back_as_values(back: Option<WayBack>) -> String {
+    let Some(WayBack { copied, rto, left, duplicates, reordered, again }) = back else { return ",,,,,".to_owned() };
+    let ms = |span: Option<Span>| span.map_or_else(String::new, |span| span.as_ms().to_string());
+    format!("{},{},{left},{duplicates},{reordered},{again}", ms(copied), ms(rto))
+}

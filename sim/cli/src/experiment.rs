@@ -1,0 +1,314 @@
+//! Experiments of other tools: checked, or put on a cluster.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+use clap::{Args, ValueEnum};
+use faultline_experiments::{self as experiments, Experiment, Given, Question, Severity, Tool, Verdict};
+use faultline_import as import;
+use faultline_record::base;
+use faultline_report::report::command::command;
+use faultline_scenario::Scenario;
+use faultline_scenario::yaml::name;
+
+use super::cluster::{ClusterArgs, expand};
+use super::{Exit, Failure, chart, input, output, plan, scripts};
+
+/// What experiments hit if nobody says anything else.
+const DEFAULT_CLUSTER: &str = "stretch-cluster";
+
+/// Which cluster experiments of other tools hit, and whom they mean.
+#[derive(Clone, Debug, Default, Args)]
+// A heading would otherwise extend to the flags that a command declares after these.
+#[command(next_help_heading = None::<&str>)]
+pub struct OntoArgs {
+    /// The cluster that an experiment hits, if it is not one of your own files: a built-in scenario or a scenario file. Default:
+    /// stretch-cluster.
+    #[arg(long, value_name = "SCENARIO", help_heading = "Experiments of other tools")]
+    pub on: Option<String>,
+    /// Who is meant by a name, an address or a label in an experiment: a process, host, site or role of the cluster, or `nobody`.
+    #[arg(long, value_name = "NAME=WHO", value_parser = pair, help_heading = "Experiments of other tools")]
+    pub target: Vec<(String, String)>,
+    /// Override a setting, such as `--set min.insync.replicas=2` or `--set acks=1`. Repeatable; `sim scenarios settings` lists
+    /// the keys. With an experiment of another tool, a name without a dot sets a variable: `--set LATENCY=100ms`, `--set 1=start`.
+    #[arg(long, value_name = "KEY=VALUE", value_parser = super::set::pair, help_heading = super::set::HEADING)]
+    pub set: Vec<(String, String)>,
+}
+
+/// What is wrong with experiments of other tools.
+#[derive(Clone, Debug, Default, Args)]
+#[command(next_help_heading = "Experiments of other tools")]
+pub struct CheckArgs {
+    /// Only say what is wrong with experiments; no cluster is needed. Exit status 1 if a tool would refuse something.
+    #[arg(long)]
+    pub check: bool,
+    /// With `--check`: warnings end in exit status 1 as well.
+    #[arg(long, requires = "check")]
+    pub strict: bool,
+    /// With `--check`: how to print.
+    #[arg(long, value_enum, default_value_t, requires = "check")]
+    pub format: Findings,
+}
+
+/// How findings are printed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
+pub enum Findings {
+    /// For people: `file:line: severity: text`.
+    #[default]
+    Text,
+    /// An object a line.
+    Json,
+    /// Annotations of GitHub's workflows.
+    Github,
+}
+
+/// `NAME=WHO`. The last sign parts them: labels have one themselves.
+pub(super) fn pair(text: &str) -> Result<(String, String), String> {
+    let parts = text.rsplit_once('=').filter(|(name, value)| !name.is_empty() && !value.is_empty());
+    let (name, value) = parts.ok_or("expected two words with `=` between them, such as 10.0.0.3=broker2")?;
+    Ok((name.to_owned(), value.to_owned()))
+}
+
+/// A file that is an experiment.
+#[derive(Clone, Debug)]
+pub(super) struct File {
+    pub name: String,
+    pub text: String,
+    pub tool: Tool,
+}
+
+/// An experiment on a cluster.
+pub(super) struct Onto {
+    pub scenario: Scenario,
+    /// What has to be said about the cluster, and what became of each line.
+    pub remarks: Vec<String>,
+    /// The same without the lines that are done as they stand, which are only counted.
+    pub differences: Vec<String>,
+}
+
+impl File {
+    /// The experiment that a word of the command line names; `None` if that is a scenario.
+    ///
+    /// # Errors
+    /// The file cannot be read.
+    pub(super) fn find(named: &str) -> Result<Option<Self>, Failure> {
+        if named != input::STANDARD_INPUT && !base::is_path(named) {
+            return Ok(None);
+        }
+        let text = input::read_properties(Path::new(named))?;
+        // An imported scenario repeats the words of its experiment in its head.
+        let begins =
+            |line: &str| ["topology:", "cluster:", "clusters:", "base:"].iter().any(|key| line.starts_with(key));
+        let tool = if text.lines().any(begins) { None } else { experiments::recognise(named, &text) };
+        if let (Some(_), Some(what)) = (tool, input::emptiness(&text)) {
+            return Err(Failure::Input(format!("{named}: {what}")));
+        }
+        Ok(tool.map(|tool| Self { name: named.to_owned(), text, tool }))
+    }
+
+    /// What the scenario that is made of it is called.
+    pub(super) fn scenario_name(&self) -> String {
+        name_of(Path::new(&self.name)).unwrap_or_else(|| UNNAMED.to_owned())
+    }
+}
+
+/// Parts experiments from the files of a cluster.
+///
+/// # Errors
+/// A file cannot be read, or a pattern matches nothing.
+pub(super) fn separate(files: &[String]) -> Result<(Vec<File>, Vec<String>), Failure> {
+    let (mut experiments, mut others) = (Vec::new(), Vec::new());
+    for pattern in files {
+        let paths = if pattern == input::STANDARD_INPUT { vec![PathBuf::from(pattern)] } else { expand(pattern)? };
+        for path in paths {
+            let name = path.display().to_string();
+            if path.is_dir() || chart::is_whole(&path) {
+                others.push(name);
+                continue;
+            }
+            let text = if import::is_yaml(&name) { input::read(&path)? } else { input::read_properties(&path)? };
+            if let (Some(what), 1) = (input::emptiness(&text), files.len()) {
+                return Err(Failure::Input(format!("{name}: {what}")));
+            }
+            match experiments::recognise(&name, &text).filter(|_| !import::is_setup(&name, &text)) {
+                Some(tool) => experiments.push(File { name, text, tool }),
+                None if pattern == input::STANDARD_INPUT => {
+                    return Err(Failure::Input("standard input is no experiment of a tool that is known".to_owned()));
+                }
+                None => others.push(name),
+            }
+        }
+    }
+    Ok((experiments, others))
+}
+
+impl OntoArgs {
+    /// Values and names that the user gives.
+    pub(super) fn given(&self) -> Given {
+        let map = |pairs: &[(String, String)]| pairs.iter().cloned().collect::<BTreeMap<_, _>>();
+        Given { values: map(&self.set), targets: map(&self.target), ..Given::default() }
+    }
+
+    /// The flags as typed.
+    pub(super) fn words(&self) -> Vec<String> {
+        let pairs = |flag: &str, pairs: &[(String, String)]| -> Vec<String> {
+            pairs.iter().flat_map(|(name, value)| [format!("--{flag}"), format!("{name}={value}")]).collect()
+        };
+        let on = self.on.iter().flat_map(|on| ["--on".to_owned(), on.clone()]).collect();
+        [on, pairs("target", &self.target), pairs("set", &self.set)].concat()
+    }
+}
+
+impl CheckArgs {
+    /// Says what is wrong with files, and how much of them is taken.
+    ///
+    /// # Errors
+    /// A file as a whole cannot be read.
+    pub(super) fn check(&self, files: &[File], given: &Given) -> Result<Exit, Failure> {
+        let (mut worst, mut unreadable) = (Severity::Notice, Vec::new());
+        let mut out = output::stdout();
+        for file in files {
+            match read(file, given) {
+                Ok(experiment) => worst = worst.max(self.tell(file, &experiment, &mut out)?),
+                Err(problem) => unreadable.push(problem),
+            }
+        }
+        if !unreadable.is_empty() {
+            return Err(Failure::Input(unreadable.join("\n")));
+        }
+        let least = if self.strict { Severity::Warning } else { Severity::Error };
+        Ok(if worst >= least { Exit::Broken } else { Exit::Clean })
+    }
+
+    fn tell(&self, file: &File, experiment: &Experiment, out: &mut impl Write) -> std::io::Result<Severity> {
+        let mut worst = Severity::Notice;
+        let mut counts = [0_usize; 3];
+        let remarks =
+            experiment.steps.iter().flat_map(|step| step.remarks.iter().map(|remark| (step.line, &*remark.text)));
+        let remarks: BTreeSet<(usize, &str)> = remarks.collect();
+        // A loop comes by a line more than once.
+        let mut told = BTreeSet::new();
+        for step in &experiment.steps {
+            match &step.verdict {
+                Verdict::Aside => {}
+                Verdict::Taken => counts[0] += 1,
+                Verdict::Differs(_) => counts[1] += 1,
+                Verdict::Refused(why) => {
+                    counts[2] += 1;
+                    if !remarks.contains(&(step.line, why.as_str())) && told.insert((step.line, why.as_str())) {
+                        self.finding(out, file, step.line, Severity::Notice, &format!("not simulated: {why}"))?;
+                    }
+                }
+            }
+            for remark in &step.remarks {
+                worst = worst.max(remark.severity);
+                if told.insert((step.line, &remark.text)) {
+                    self.finding(out, file, step.line, remark.severity, &remark.text)?;
+                }
+            }
+        }
+        if self.format == Findings::Text {
+            let [taken, differs, refused] = counts;
+            let name = &file.name;
+            writeln!(out, "{name}: {taken} taken, {differs} taken with a difference, {refused} not taken")?;
+        }
+        Ok(worst)
+    }
+
+    fn finding(
+        &self,
+        out: &mut impl Write,
+        file: &File,
+        line: usize,
+        severity: Severity,
+        text: &str,
+    ) -> std::io::Result<()> {
+        let (name, severity) = (&file.name, severity.word());
+        match self.format {
+            Findings::Text => writeln!(out, "{name}:{line}: {severity}: {text}"),
+            Findings::Json => {
+                let object = serde_json::json!({"file": name, "line": line, "severity": severity, "text": text});
+                writeln!(out, "{object}")
+            }
+            Findings::Github => {
+                let escaped = |text: &str| text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A");
+                let name = escaped(name).replace(':', "%3A").replace(',', "%2C");
+                writeln!(out, "::{severity} file={name},line={line}::{}", escaped(text))
+            }
+        }
+    }
+}
+
+/// The cluster of the other files, or else the one that was named, under the faults of the experiment.
+///
+/// # Errors
+/// The experiment cannot be read, or it names somebody who is not known.
+pub(super) fn place(name: &str, file: &File, cluster: &ClusterArgs, others: &[String]) -> Result<Onto, Failure> {
+    let (base, mut remarks) = match cluster.scenario(name, others)? {
+        Some(own) => own,
+        None => (input::scenario(cluster.onto.on.as_deref().unwrap_or(DEFAULT_CLUSTER))?, Vec::new()),
+    };
+    let given = cluster.onto.given();
+    let experiment = read(file, &given).map_err(Failure::Input)?;
+    let placed = experiments::onto(&experiment, &base, &given)
+        .map_err(|questions| Failure::Input(asked(file, &questions, &base)))?;
+    remarks.extend(placed.assumed.iter().map(|text| format!("{}: {text}", file.name)));
+    let mut differences = remarks.clone();
+    let mut taken = 0;
+    for line in &placed.lines {
+        let text = format!("{}:{}: {}", file.name, line.line, line.text);
+        taken += usize::from(line.is_taken);
+        differences.extend((!line.is_taken).then(|| text.clone()));
+        remarks.push(text);
+    }
+    for step in &experiment.steps {
+        let remarkable = step.remarks.iter().filter(|remark| remark.severity > Severity::Notice);
+        let told = |remark: &experiments::Remark| {
+            format!("{}:{}: {}: {}", file.name, step.line, remark.severity.word(), remark.text)
+        };
+        let told: Vec<String> = remarkable.map(told).collect();
+        differences.extend(told.iter().cloned());
+        remarks.extend(told);
+    }
+    let import = command(["import", &file.name]);
+    differences.push(format!("{}: {taken} lines are taken as they stand; `{import}` tells each", file.name));
+    let mut scenario = placed.scenario;
+    name.clone_into(&mut scenario.name);
+    // What cannot be read back is said now, not when somebody runs the file.
+    plan::read_back(&scenario, &format!("{}: it does not fit this cluster", file.name))?;
+    if scenario.faults.is_empty() {
+        remarks.push(format!("{}: nothing in it does anything to this cluster", file.name));
+        return Err(Failure::Input(remarks.join("\n")));
+    }
+    Ok(Onto { scenario, remarks, differences })
+}
+
+fn read(file: &File, given: &Given) -> Result<Experiment, String> {
+    let given = Given { scripts: scripts::beside(Path::new(&file.name), &file.text), ..given.clone() };
+    experiments::read(file.tool, &file.text, &given).map_err(|problem| format!("{}:{problem}", file.name))
+}
+
+fn asked(file: &File, questions: &[(usize, Question)], base: &Scenario) -> String {
+    let mut lines: Vec<String> = Vec::new();
+    for (line, Question { name, why }) in questions {
+        let why = if why.is_empty() { "nobody in this cluster is called so".to_owned() } else { why.clone() };
+        let answer = faultline_report::report::command::quoted([format!("{name}=broker1")]);
+        lines.push(format!("{}:{line}: who is `{name}`? {why}; say it with `--target {answer}`", file.name));
+    }
+    let hosts: Vec<&str> = base.topology.hosts.iter().map(|host| host.name.as_str()).collect();
+    lines.push(format!(
+        "expected a process such as broker1, `brokers`, `zookeepers`, `controller`, `nobody`, a site ({}) or a host ({})",
+        base.topology.sites.join(", "),
+        hosts.join(", ")
+    ));
+    lines.join("\n")
+}
+
+/// What a scenario is called whose files have no name that could be one.
+pub(super) const UNNAMED: &str = "imported";
+
+/// The name that a scenario gets from its file.
+pub(super) fn name_of(path: &Path) -> Option<String> {
+    name::of_file(&path.to_string_lossy())
+}

@@ -1,0 +1,315 @@
+//! `sim explain`: the cause of a failed or degraded run, the path of one affected record, and the faults that it needs.
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+use std::io::Write;
+use std::ops::ControlFlow;
+
+use clap::Args;
+use faultline_analysis::impact::{Cause, CauseId, Symptom};
+use faultline_analysis::story::event::{Event, ProcessChange};
+use faultline_analysis::story::names::Names;
+use faultline_analysis::story::record::{Affected, Tracer};
+use faultline_analysis::story::timeline::Line;
+use faultline_invariants::Law;
+use faultline_record::record::BrokenLaw;
+use faultline_report::report::answer::{Answer, Status};
+use faultline_report::report::command::command;
+use faultline_report::report::outcome::{Report, Reporter};
+use faultline_report::report::text::{self, moment};
+use faultline_report::report::{verdict, violations};
+use faultline_report::travel::cause::{self, Breach, Link};
+use faultline_run::run::Run;
+use faultline_scenario::schedule::Schedule;
+use faultline_scenario::{Scenario, Seeds};
+use faultline_types::defect::Defect;
+use faultline_types::observation::{Observation, Observed};
+use faultline_types::time::Instant;
+
+use super::args::Format;
+use super::campaign::Work;
+use super::changes::Changes;
+use super::cluster::ClusterArgs;
+use super::cut::CutArgs;
+use super::plan::{self, Plan};
+use super::repeat::Again;
+use super::set::SetArgs;
+use super::{Exit, Failure, defects, output, tell};
+
+/// More faults than this are not removed one by one: `sim shrink` is for that.
+const MOST_FAULTS: usize = 64;
+
+/// `sim explain`.
+#[derive(Debug, Args)]
+pub struct ExplainArgs {
+    /// A replay file, or a scenario by name or file.
+    #[arg(required_unless_present_any = ["cluster", "server_properties", "mm2_properties"])]
+    pub run: Option<String>,
+    /// The seed, for a scenario.
+    #[arg(long)]
+    pub seed: Option<u64>,
+    /// Another seed for the warm-up.
+    #[arg(long, value_name = "SEED")]
+    pub start_up_seed: Option<u64>,
+    /// Runs at a time; 0 is one per core.
+    #[arg(long, default_value_t = 0)]
+    pub jobs: usize,
+    /// Exit with status 0 even if the run failed.
+    #[arg(long)]
+    pub exit_zero: bool,
+    /// Or an operator's own files.
+    #[command(flatten)]
+    pub cluster: ClusterArgs,
+    /// A network partition in place of the scenario's faults.
+    #[command(flatten)]
+    pub cut: CutArgs,
+    /// Changes to the scenario.
+    #[command(flatten)]
+    pub changes: Changes,
+}
+
+/// Explains a run.
+///
+/// # Errors
+/// There is no such run, it passed, or the output cannot be written.
+pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
+    let (plan, page) = choose(args)?;
+    let mut reporter = Reporter::new(&plan.scenario);
+    let (finished, _) = tell::finish(plan.begin(), &mut reporter);
+    let Report { mut answer, timeline } = reporter.finish(&finished);
+    if answer.status == Status::Pass {
+        let (name, headline) = (&plan.scenario.name, answer.headline());
+        return Err(Failure::Input(format!(
+            "{name} (seed {}) passes ({headline}): there is nothing to explain",
+            plan.seeds
+        )));
+    }
+    let violation = finished.outcome.violation.as_ref();
+    let invariant = violation.and_then(|violation| Some((Law::named(&violation.law)?, violation)));
+    if let Some((_, violation)) = invariant {
+        confirm_defects(&plan, violation, &mut answer);
+    }
+    let mut out = output::report(Format::Text);
+    write!(out, "{}", verdict::causes(&answer, false))?;
+    let mut head = String::new();
+    verdict::rows(&mut head, "Verdict", [verdict::headline(&answer)]);
+    verdict::rows(&mut head, "Invariant", invariant.map(|(law, _)| law.says().to_owned()));
+    verdict::rows(&mut head, "Run", [format!("{} (seed {})", plan.scenario.name, plan.seeds)]);
+    write!(out, "{head}")?;
+    // A stall that merely accompanies a violation would lead away from it.
+    let affected = Affected::worst(&answer.impact, &plan.scenario.deployment());
+    if let Some(record) = affected.filter(|record| invariant.is_none() || record.fate() != "stalled") {
+        write!(out, "{}", follow(&plan, record, &timeline))?;
+    }
+    let (needed, interrupted) = needed(&plan, &|schedule| persists(&plan, schedule, violation, &answer), args.jobs)?;
+    write!(out, "{}", faults(&plan, &needed))?;
+    if let Some(violation) = violation.filter(|_| invariant.is_some() || affected.is_none()) {
+        let chain = if invariant.is_some() { chain(&plan, violation) } else { Vec::new() };
+        write!(out, "{}", events(&plan, &needed, &chain, &timeline, violation))?;
+    }
+    write!(out, "\nWhat next\n{}", text::next_step("look at it", &page))?;
+    Ok(interrupted.unwrap_or(if violation.is_some() && !args.exit_zero { Exit::Broken } else { Exit::Clean }))
+}
+
+/// The run, and the command that draws it.
+fn choose(args: &ExplainArgs) -> Result<(Plan, String), Failure> {
+    if let Some(file) = args.run.as_deref().filter(|named| plan::is_replay(named)) {
+        if args.cluster.is_given() || args.changes.is_any() || args.cut.cut.is_some() || args.start_up_seed.is_some() {
+            return Err(Failure::Input(format!(
+                "{file}: a replay file is one recorded run; --set and other changes need a scenario"
+            )));
+        }
+        return Ok((plan::named(file, args.seed, &SetArgs::default())?, command(["report", file])));
+    }
+    let mut chosen = args.cluster.choose_with_wan(args.run.as_deref(), "stretch-cluster", args.cut.cut.is_some())?;
+    let mut scenario = args.cut.apply(chosen.scenario, &mut chosen.remarks)?;
+    chosen.remarks.iter().for_each(output::say);
+    plan::change(&mut scenario, &args.changes)?;
+    plan::check_memory(&scenario, 1, 1)?;
+    let faults = args.seed.unwrap_or_else(|| defects::first_seed(&scenario));
+    let seeds = Seeds { start_up: args.start_up_seed.unwrap_or(faults), faults };
+    Ok((Plan::new(scenario, seeds), Again::run(&chosen.words).page().with(&seeds.flags())))
+}
+
+/// Repeats the run with each suspected bug fixed, and names those whose fix removes the violation.
+fn confirm_defects(plan: &Plan, violation: &BrokenLaw, answer: &mut Answer) {
+    let is_culprit =
+        |defect: &Defect| !violates(&plan.scenario.repaired_of(*defect), plan.seeds, &plan.schedule, &violation.law);
+    let culprits: Vec<Defect> =
+        violations::suspects(&violation.law, plan.scenario.defects()).into_iter().filter(is_culprit).collect();
+    let cause = |defect: &Defect| {
+        let text = format!(
+            "Known bug {} ({}) violates {}: with the bug fixed, the same run does not.",
+            defect.word(),
+            defect.ticket(),
+            violation.law
+        );
+        Cause::new(CauseId::KnownDefect, Symptom::Violation, violation.at, text).with_fix(violations::fix(*defect))
+    };
+    if !culprits.is_empty() {
+        answer.causes.retain(|cause| cause.explains != Symptom::Violation);
+        answer.causes.splice(0..0, culprits.iter().map(cause));
+    }
+}
+
+/// The path of a record, with the faults and crashes of that time.
+fn follow(plan: &Plan, record: Affected, timeline: &[Line]) -> String {
+    let (deployment, start) = (plan.scenario.deployment(), Instant::ZERO + plan.scenario.phases.warm_up);
+    let mut tracer = Tracer::new(record, &deployment);
+    tell::finish(plan.begin(), &mut |seen: &Observed| tracer.observe(seen));
+    let trace = tracer.finish();
+    let (Some((first, ..)), Some((last, ..))) = (trace.steps.first(), trace.steps.last()) else { return String::new() };
+    let is_context = |line: &&Line| match &line.event {
+        Event::Observed { observation: Observation::FaultBegin { fault, .. }, .. } => {
+            line.at <= *last
+                && plan.schedule.faults.iter().any(|timed| timed.id == *fault && start + timed.end() >= *first)
+        }
+        Event::FaultsEnded { .. }
+        | Event::Fencing { .. }
+        | Event::Cause { .. }
+        | Event::Processes { change: ProcessChange::SessionExpired, .. } => (*first..=*last).contains(&line.at),
+        _ => false,
+    };
+    let context = timeline.iter().filter(is_context).filter(|line| record.fate() == "stalled" || line.topic != "cause");
+    let context = context.map(|line| (line.at, format!("({})", line.text)));
+    let steps = trace.steps.iter().map(|(at, process, text)| (*at, format!("{} {text}", deployment.name(*process))));
+    let mut lines: Vec<(Instant, String)> = context.chain(steps).collect();
+    lines.sort_by_key(|(at, _)| *at);
+    let mut out =
+        format!("\nOne {} record of {} (in seconds from the end of the warm-up)\n", record.fate(), record.partition);
+    for (at, text) in lines {
+        let _ = writeln!(out, "  {:>10}  {text}", moment(at, start));
+    }
+    if !trace.never_replicated.is_empty() {
+        let _ =
+            writeln!(out, "  {:>10}  It never reached {}.", "", Names::of(&deployment).list(&trace.never_replicated));
+    }
+    out
+}
+
+/// The chain of inputs that led to a violation, since the first fault.
+fn chain(plan: &Plan, violation: &BrokenLaw) -> Vec<Link> {
+    let mut run = plan.begin();
+    let first = plan.schedule.faults.iter().map(|timed| run.start() + timed.at).min();
+    let until = first.map_or(run.start(), |first| first.min(violation.at));
+    run.advance_to(until, &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
+    cause::of_breach(run, Breach::Law)
+}
+
+/// The faults that the outcome depends on.
+struct Needed {
+    /// Positions in the schedule of those without which it does not occur.
+    each: BTreeSet<usize>,
+    /// Whether these suffice. If not, any of the others is needed as well.
+    is_enough: bool,
+}
+
+/// Whether the violation, or else the worst effect, also occurs with another schedule.
+fn persists(plan: &Plan, schedule: &Schedule, violation: Option<&BrokenLaw>, answer: &Answer) -> bool {
+    if let Some(violation) = violation {
+        return violates(&plan.scenario, plan.seeds, schedule, &violation.law);
+    }
+    let (_, other) = Answer::of_run(Run::new(plan.scenario.clone(), plan.seeds, schedule));
+    other.effects.iter().any(|effect| effect.id == answer.effects[0].id && effect.status == Status::Degraded)
+}
+
+fn violates(scenario: &Scenario, seeds: Seeds, schedule: &Schedule, invariant: &str) -> bool {
+    let run = Run::new(scenario.clone(), seeds, schedule);
+    let finished = run.finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
+    finished.outcome.violation.is_some_and(|violation| violation.law == invariant)
+}
+
+/// Removes each fault in turn. The result is `None` if there are too many, or after an interrupt.
+fn needed(
+    plan: &Plan,
+    persists: &(dyn Fn(&Schedule) -> bool + Sync),
+    jobs: usize,
+) -> Result<(Option<Needed>, Option<Exit>), Failure> {
+    let faults = &plan.schedule.faults;
+    if faults.len() > MOST_FAULTS {
+        return Ok((None, None));
+    }
+    let work = Work::new(faults.len() as u64, jobs)?;
+    let tried = work.map(0..faults.len() as u64, |without| {
+        let mut schedule = plan.schedule.clone();
+        schedule.faults.remove(without as usize);
+        persists(&schedule)
+    });
+    let interrupted = work.end();
+    if interrupted.is_some() {
+        return Ok((None, interrupted));
+    }
+    let each: BTreeSet<_> =
+        tried.into_iter().filter(|(_, persists)| !persists).map(|(fault, _)| fault as usize).collect();
+    let mut alone = plan.schedule.clone();
+    let mut places = 0..;
+    alone.faults.retain(|_| places.next().is_some_and(|place| each.contains(&place)));
+    // The whole schedule and each one with a fault less have been run already.
+    let is_enough = faults.len() <= each.len() + 1 || persists(&alone);
+    Ok((Some(Needed { each, is_enough }), None))
+}
+
+fn faults(plan: &Plan, needed: &Option<Needed>) -> String {
+    let mut out = String::from("\nNecessary faults\n");
+    let Some(needed) = needed else {
+        let _ = writeln!(out, "  {} faults; `sim shrink` finds the fewest", plan.schedule.faults.len());
+        return out;
+    };
+    if plan.schedule.faults.is_empty() {
+        out.push_str("  no fault at all\n");
+    }
+    let other = if needed.is_enough { "not needed" } else { "one of these" };
+    for (place, timed) in plan.schedule.faults.iter().enumerate() {
+        let part = if needed.each.contains(&place) { "needed" } else { other };
+        let _ = writeln!(out, "  {part:<12} {}", text::fault(timed, &plan.scenario));
+    }
+    out
+}
+
+/// The chain from the first necessary fault on, with the timeline of the same moments.
+fn events(plan: &Plan, needed: &Option<Needed>, chain: &[Link], lines: &[Line], violation: &BrokenLaw) -> String {
+    let start = Instant::ZERO + plan.scenario.phases.warm_up;
+    let counts = |place: &usize| needed.as_ref().is_none_or(|needed| !needed.is_enough || needed.each.contains(place));
+    let faults = || plan.schedule.faults.iter().enumerate().filter(|(place, _)| counts(place)).map(|(_, timed)| timed);
+    let since = faults().map(|timed| start + timed.at).min().unwrap_or(start);
+    let chain: Vec<&Link> = chain.iter().filter(|link| link.at >= since).collect();
+    let deployment = plan.scenario.deployment();
+    let mut rows: Vec<(Instant, u8, String)> = Vec::new();
+    for link in &chain {
+        let from = link.from.map_or_else(String::new, |from| format!("{}: ", deployment.name(from)));
+        rows.push((link.at, 1, format!("{:<10} <- {from}{}", deployment.name(link.process), link.what)));
+    }
+    for line in lines.iter().filter(|line| line.at >= since && line.at <= violation.at) {
+        let is_fault = match &line.event {
+            Event::Observed { observation: Observation::FaultBegin { fault, .. }, .. } => {
+                faults().any(|it| it.id == *fault)
+            }
+            Event::FaultsEnded { faults: ended } => faults().any(|it| ended.contains(&it.id)),
+            _ => false,
+        };
+        let is_loss = matches!(line.event, Event::RecordsMissing { .. });
+        // Where no chain leads to the violation, the whole timeline is the answer.
+        let is_on_the_way =
+            (chain.is_empty() || chain.iter().any(|link| line.at == link.at)) && line.topic != "monitor";
+        if is_fault || is_loss || is_on_the_way {
+            rows.push((line.at, if is_fault { 0 } else { 2 }, format!("{:<10} {}", line.topic, line.text)));
+        }
+    }
+    rows.sort_by_key(|(at, rank, _)| (*at, *rank));
+    let mut out = String::from("\nEvents that led to the violation (in seconds from the end of the warm-up)\n");
+    for (at, _, text) in rows {
+        let _ = writeln!(out, "  {:>10}  {text}", moment(at, start));
+    }
+    let _ = writeln!(out, "  {:>10}  {:<10} {}", moment(violation.at, start), "VIOLATED", violation.law);
+    out
+}
+
+#[test]
+fn of_faults_that_can_stand_in_for_one_another_none_is_called_needless() {
+    let scenario = Scenario::library("kill-everything").unwrap();
+    let plan = Plan::new(scenario, Seeds::from(0));
+    let text = |is_enough| faults(&plan, &Some(Needed { each: BTreeSet::from([0]), is_enough }));
+    let parts =
+        |text: &str| ["needed       f0 ", "not needed   f1 ", "one of these f1 "].map(|part| text.contains(part));
+    assert_eq!([parts(&text(true)), parts(&text(false))], [[true, true, false], [true, false, true]]);
+}

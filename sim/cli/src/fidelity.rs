@@ -1,0 +1,205 @@
+//! `sim fidelity`.
+
+use std::collections::BTreeMap;
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use faultline_studies::fidelity::chance::{CaseRuns, Chance};
+use faultline_studies::fidelity::compare::CaseReport;
+use faultline_studies::fidelity::outcome::Outcome;
+use faultline_studies::fidelity::report;
+use faultline_studies::fidelity::suite::{MeasuredRun, Suite, System};
+
+use super::args::Format;
+use super::campaign::Work;
+use super::{Exit, Failure, input, output};
+
+/// `sim fidelity`.
+#[derive(Debug, Args)]
+pub struct FidelityArgs {
+    /// Measured runs, a JSON object a line, in the format of the raw measurements; without it, those of ZooKeeper 3.8.0,
+    /// Kafka 3.6.2, its MirrorMaker, and Kafka 4.1.1 in KRaft mode that are built in.
+    #[arg(long, value_name = "FILE")]
+    pub data: Option<PathBuf>,
+    /// Only this case; may be given several times.
+    #[arg(long, value_name = "NAME")]
+    pub case: Vec<String>,
+    /// Seeds `A..B` of each case, B excluded; at most 10,000.
+    #[arg(long, default_value = "0..50", value_parser = |text: &str| super::changes::seeds_up_to(text, 10_000))]
+    pub seeds: (u64, u64),
+    /// Runs at a time; 0 is one per core.
+    #[arg(long, default_value_t = 0)]
+    pub jobs: usize,
+    /// Instead of asking whether chance explains what disagrees: end with status 0 if so much of each table agrees, such as 80%. For
+    /// CI, where a known gap is not to grow.
+    #[arg(long, value_name = "PERCENT", value_parser = percent)]
+    pub at_least: Option<u8>,
+    /// Output format.
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    pub format: Format,
+    /// Instead, print the scenario of this seed of each case, as a file for `sim run`.
+    #[arg(long, value_name = "SEED")]
+    pub rig: Option<u64>,
+}
+
+fn percent(text: &str) -> Result<u8, String> {
+    let number = text.strip_suffix('%').unwrap_or(text).parse().ok();
+    number.filter(|percent| (1..=100).contains(percent)).ok_or_else(|| "expected 1% to 100%".to_owned())
+}
+
+/// Cases of one system with their measured runs.
+type Cases<'a> = BTreeMap<&'a str, &'a [MeasuredRun]>;
+
+/// Simulates the measured runs and prints where they agree. The exit status tells of more disagreement than chance explains.
+///
+/// # Errors
+/// The input is bad, or the output cannot be written.
+pub(super) fn fidelity(args: &FidelityArgs) -> Result<Exit, Failure> {
+    let suite = match &args.data {
+        Some(path) => measured(path)?,
+        None => Suite::built_in(),
+    };
+    let mut systems: BTreeMap<System, Cases<'_>> = BTreeMap::new();
+    for ((system, case), runs) in &suite.cases {
+        if args.case.is_empty() || args.case.contains(case) {
+            systems.entry(*system).or_default().insert(case, runs);
+        }
+    }
+    if systems.is_empty() {
+        let known: Vec<_> = suite.cases.keys().map(|(_, case)| case.as_str()).collect();
+        return Err(Failure::Input(format!("no such case; valid: {}", known.join(", "))));
+    }
+    let mut out = output::stdout();
+    if let Some(seed) = args.rig {
+        for runs in systems.values().flat_map(BTreeMap::values) {
+            let run = &runs[seed as usize % runs.len()];
+            write!(out, "{}", run.scenario(seed).map_err(Failure::Input)?.to_yaml())?;
+        }
+        return Ok(Exit::Clean);
+    }
+    for line in &suite.skipped {
+        if args.format == Format::Text {
+            writeln!(out, "passed over: {line}")?;
+        }
+    }
+    let cases = systems.values().map(BTreeMap::len).sum::<usize>();
+    let work = Work::new(cases as u64 * (args.seeds.1 - args.seeds.0), args.jobs)?;
+    let mut failed = Vec::new();
+    let passed_over = suite.skipped.len();
+    for (system, cases) in &systems {
+        if work.is_interrupted() {
+            break;
+        }
+        if args.format == Format::Text {
+            writeln!(out, "\n{system}")?;
+        }
+        if !judge(*system, cases, args, &work, &mut out)? {
+            failed.push(system.to_string());
+        }
+    }
+    if passed_over > 0 && args.format == Format::Text {
+        let runs: usize = suite.cases.values().map(Vec::len).sum();
+        writeln!(out, "{passed_over} of {} measured runs passed over; the first lines say why", runs + passed_over)?;
+    }
+    if systems.len() > 1 && args.format == Format::Text && !work.is_interrupted() {
+        let (count, all) = (failed.len(), systems.len());
+        match count {
+            0 => writeln!(out, "\nPASS  the models of all {all} systems pass")?,
+            _ => writeln!(out, "\nFAIL  the models of {count} of {all} systems do not pass: {}", failed.join("; "))?,
+        }
+    }
+    Ok(work.end().unwrap_or(if failed.is_empty() { Exit::Clean } else { Exit::Broken }))
+}
+
+/// The measured runs in a file.
+fn measured(path: &Path) -> Result<Suite, Failure> {
+    let (text, file) = (input::read(path)?, path.display());
+    for (index, line) in text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty()) {
+        if let Err(error) = serde_json::from_str::<serde_json::Map<String, serde_json::Value>>(line) {
+            let (line, column) = (index + 1, error.column().max(1));
+            // The parser saw one line only: the place that it names would be wrong.
+            let error = error.to_string();
+            let what = error.rsplit_once(" at line ").map_or(error.as_str(), |(what, _)| what);
+            return Err(Failure::Input(format!(
+                "{file}:{line}:{column}: {what}; expected a measured run, a JSON object, on each line"
+            )));
+        }
+    }
+    let suite = Suite::read(&text);
+    if suite.cases.is_empty() {
+        let why: String = suite.skipped.iter().map(|why| format!("\n{file}: {why}")).collect();
+        return Err(Failure::Input(format!("{file}: there is no complete measured run in it{why}")));
+    }
+    Ok(suite)
+}
+
+/// Compares the cases of a system, and prints the tables and the outcome. Returns whether the models pass.
+fn judge(
+    system: System,
+    cases: &Cases<'_>,
+    args: &FidelityArgs,
+    work: &Work,
+    out: &mut impl Write,
+) -> Result<bool, Failure> {
+    let (runs, reports) = simulated(cases, args.seeds, work);
+    for report in &reports {
+        match args.format {
+            Format::Text => write!(out, "{}", report::case(report))?,
+            Format::Json => writeln!(out, "{}", serde_json::to_string(report).map_err(anyhow::Error::from)?)?,
+        }
+    }
+    let chance = Chance::of(&runs);
+    let outcome = Outcome::of(&reports, chance.as_ref(), args.at_least);
+    // Incomplete tables decide nothing.
+    let decided = Some(&outcome).filter(|_| !work.is_interrupted());
+    match args.format {
+        Format::Text => {
+            write!(out, "{}", report::verdict(&reports, chance.as_ref()))?;
+            match decided {
+                Some(Outcome { pass: true, reason }) => writeln!(out, "PASS  the models of {system} pass: {reason}")?,
+                Some(Outcome { reason, .. }) => writeln!(out, "FAIL  the models of {system} do not pass: {reason}")?,
+                None => {}
+            }
+        }
+        // Scripts rely on `chance` being the last line.
+        Format::Json => {
+            for line in decided.map(serde_json::to_string).into_iter().chain(chance.as_ref().map(serde_json::to_string))
+            {
+                writeln!(out, "{}", line.map_err(anyhow::Error::from)?)?;
+            }
+        }
+    }
+    Ok(outcome.pass)
+}
+
+/// Runs each case with `seeds`, and compares. Seeds go round the measured runs of a case. Cases that Ctrl-C left without a run are
+/// left out.
+fn simulated(cases: &Cases<'_>, seeds: (u64, u64), work: &Work) -> (Vec<CaseRuns>, Vec<CaseReport>) {
+    let tasks: Vec<(&str, &MeasuredRun, u64)> = cases
+        .iter()
+        .flat_map(|(case, runs)| (seeds.0..seeds.1).map(move |seed| (*case, &runs[seed as usize % runs.len()], seed)))
+        .collect();
+    let told = work.map(0..tasks.len() as u64, |task| {
+        let (_, run, seed) = tasks[task as usize];
+        run.simulate(seed).map_err(|what| format!("seed {seed}: {what}"))
+    });
+    let mut told = told.into_iter().map(|(task, told)| (tasks[task as usize].0, told)).peekable();
+    let (mut all, mut reports) = (Vec::new(), Vec::new());
+    for (case, runs) in cases {
+        let real = runs.iter().map(MeasuredRun::measures).collect::<Vec<_>>();
+        let (mut simulated, mut failures) = (Vec::new(), Vec::new());
+        while let Some((_, told)) = told.next_if(|(of, _)| of == case) {
+            match told {
+                Ok(measures) => simulated.push(measures),
+                Err(what) => failures.push(what),
+            }
+        }
+        if simulated.is_empty() && failures.is_empty() {
+            continue;
+        }
+        reports.push(CaseReport::new(case, &real, &simulated, &failures));
+        all.push(CaseRuns { case: (*case).to_owned(), real, simulated });
+    }
+    (all, reports)
+}

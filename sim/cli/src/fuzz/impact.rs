@@ -1,0 +1,182 @@
+//! The impact on clients over all runs of a campaign, as text, JSON and a table for the page.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+use faultline_analysis::story::{about, grouped, many};
+use faultline_campaigns::fuzz::case::CaseResult;
+use faultline_campaigns::fuzz::measured::{Spread, causes};
+use faultline_report::page::sheet::{Cell, Grid, Part, Row};
+use faultline_report::report::answer::{Metrics, Status};
+use faultline_report::report::numbers::percent;
+use faultline_report::report::verdict::rows;
+use faultline_types::time::Span;
+use serde_json::{Value, json};
+
+/// More causes than this are left to the JSON summary.
+const MOST_CAUSES: usize = 5;
+/// The recovery time of a run that did not recover, or stopped at a violation before it could.
+const NEVER: u64 = u64::MAX;
+
+/// A row of the table.
+struct Metric {
+    field: &'static str,
+    label: &'static str,
+    of: fn(&Metrics) -> Option<u64>,
+    show: fn(u64) -> String,
+    /// Whether it is listed even if it is zero in every run.
+    always: bool,
+}
+
+const AVAILABILITY: &str = "availability_ppm";
+
+#[rustfmt::skip]
+const METRICS: [Metric; 9] = [
+    Metric { field: "write_outage_ns", label: "write outage", of: |it| Some(it.write_outage_ns.as_ns()), show: time, always: true },
+    Metric { field: "lost_records", label: "lost records", of: |it| Some(it.lost_records), show: grouped, always: true },
+    Metric { field: "failed_sends", label: "failed sends", of: |it| Some(it.failed_sends), show: grouped, always: true },
+    Metric { field: "recovery_ns", label: "recovery time", of: |it| Some(it.recovery_ns.map_or(NEVER, Span::as_ns)), show: time, always: true },
+    Metric { field: AVAILABILITY, label: "acked within 1 s", of: |it| it.availability_ppm, show: percent, always: true },
+    Metric { field: "skipped_records", label: "skipped records", of: |it| Some(it.skipped_records), show: grouped, always: false },
+    Metric { field: "duplicates", label: "duplicates", of: |it| Some(it.duplicates), show: grouped, always: false },
+    Metric { field: "split_brain_ns", label: "split brain", of: |it| Some(it.split_brain_ns.as_ns()), show: time, always: false },
+    Metric { field: "consumer_delay_ns", label: "consumer delay", of: |it| Some(it.consumer_delay_ns.as_ns()), show: time, always: false },
+];
+
+fn time(ns: u64) -> String {
+    if ns == NEVER { "not reached".to_owned() } else { about(Span::from_ns(ns)) }
+}
+
+/// The results of a campaign, with the gates applied.
+pub(super) struct Impacts<'a> {
+    results: &'a BTreeMap<u64, CaseResult>,
+    /// Singular noun for a case.
+    one: &'a str,
+    not_simulated: &'a [String],
+}
+
+impl<'a> Impacts<'a> {
+    pub(super) fn new(results: &'a BTreeMap<u64, CaseResult>, one: &'a str, not_simulated: &'a [String]) -> Self {
+        Self { results, one, not_simulated }
+    }
+
+    fn measured(&self) -> impl Iterator<Item = (u64, &'a Metrics)> {
+        self.results.values().filter_map(|result| Some((result.seed, result.metrics.as_deref()?)))
+    }
+
+    /// Runs that passed, were degraded and failed. A run that was not measured counts only if it failed.
+    fn counts(&self) -> [u64; 3] {
+        let count = |wanted| self.results.values().filter(|result| status(result) == Some(wanted)).count() as u64;
+        [Status::Pass, Status::Degraded, Status::Fail].map(count)
+    }
+
+    /// The status of the campaign; `None` if nothing failed and some runs were not measured.
+    pub(super) fn status(&self) -> Option<Status> {
+        let worst = self.results.values().filter_map(status).max();
+        worst.filter(|worst| *worst > Status::Pass || self.measured().count() == self.results.len())
+    }
+
+    /// The first line.
+    pub(super) fn headline(&self) -> String {
+        let all = many(self.results.len() as u64, self.one);
+        let Some(worst) = self.status() else {
+            return format!(
+                "No invariant was violated in {all}. Impact on clients was not measured; `--fail-on degraded` does that."
+            );
+        };
+        let badness = |it: &Metrics| (it.lost_records, it.skipped_records, !it.recovered, it.write_outage_ns);
+        let runs = || self.results.values().filter(|result| status(result) == Some(worst));
+        let example = runs().rev().max_by_key(|result| result.metrics.as_deref().map(badness));
+        let example = example.map_or_else(String::new, |result| {
+            let failure = result
+                .failure
+                .as_ref()
+                .map(|it| if it.law.starts_with("--") { it.what.clone() } else { format!("{}: {}", it.law, it.what) });
+            let text = failure.or_else(|| Some(result.metrics.as_ref()?.headline.clone())).unwrap_or_default();
+            format!("; worst is seed {}: {text}", result.seed)
+        });
+        format!("{worst}  {} of {all}{example}", runs().count())
+    }
+
+    fn spreads(&self) -> impl Iterator<Item = (&'static Metric, Spread)> {
+        METRICS.iter().filter_map(|metric| {
+            let values = self.measured().filter_map(|(seed, run)| Some((seed, (metric.of)(run)?)));
+            Some((metric, Spread::of(values, metric.field != AVAILABILITY)?))
+        })
+    }
+
+    /// Label, then minimum, median, maximum and worst seed.
+    fn table(&self) -> Vec<(&'static str, [String; 4])> {
+        let shown = self.spreads().filter(|(metric, spread)| metric.always || spread.max > 0);
+        let row = |(metric, spread): (&Metric, Spread)| {
+            let [min, median, max] = [spread.min, spread.median, spread.max].map(metric.show);
+            (
+                metric.label,
+                [min, median, max, if spread.max == 0 { "-".to_owned() } else { spread.worst_seed.to_string() }],
+            )
+        };
+        shown.map(row).collect()
+    }
+
+    /// The headline, the causes and the table.
+    pub(super) fn text(&self) -> String {
+        let mut out = self.headline() + "\n";
+        let (measured, table) = (self.measured().count(), self.table());
+        if measured > 0 {
+            let [pass, degraded, fail] = self.counts();
+            let old = self.results.values().filter(|result| status(result).is_none()).count();
+            let old = if old > 0 { format!(", {old} stored without their impact") } else { String::new() };
+            rows(&mut out, "Verdicts", [format!("{pass} PASS, {degraded} DEGRADED, {fail} FAIL{old}")]);
+        }
+        let causes = causes(self.measured().map(|(_, run)| run));
+        for (_, runs, text) in causes.iter().take(MOST_CAUSES) {
+            rows(&mut out, "Cause", [format!("({}) {text}", many(*runs, self.one))]);
+        }
+        let more = causes.len().saturating_sub(MOST_CAUSES) as u64;
+        rows(&mut out, "", (more > 0).then(|| format!("--json lists {}.", many(more, "rarer cause"))));
+        rows(&mut out, "Not simulated", self.not_simulated.iter().cloned());
+        let head = (!table.is_empty()).then(|| ("", HEAD.map(str::to_owned)));
+        out.push_str(if table.is_empty() { "" } else { "\n" });
+        for (label, [min, median, max, seed]) in head.into_iter().chain(table) {
+            let _ = writeln!(out, "  {label:<18}{min:>12}{median:>12}{max:>12}{seed:>12}");
+        }
+        out
+    }
+
+    /// The table for the page; none if nothing was measured.
+    pub(super) fn part(&self) -> Option<Part> {
+        let row = |(name, cells): (&str, [String; 4])| Row {
+            name: name.to_owned(),
+            about: String::new(),
+            cells: cells.into_iter().map(|text| Cell { text, ..Cell::default() }).collect(),
+        };
+        let rows: Vec<Row> = self.table().into_iter().map(row).collect();
+        let (title, head) = ("Impact on clients".to_owned(), HEAD.map(str::to_owned).into());
+        (!rows.is_empty()).then_some(Part::Grid(Grid { title, corner: "metric", head, rows }))
+    }
+
+    /// The `impact` field of the JSON summary; `null` if nothing was measured.
+    pub(super) fn json(&self) -> Value {
+        let Some(measured) = Some(self.measured().count()).filter(|count| *count > 0) else { return Value::Null };
+        let [pass, degraded, fail] = self.counts();
+        let causes = causes(self.measured().map(|(_, run)| run)).into_iter();
+        let causes: Vec<_> = causes.map(|(id, runs, text)| json!({"id": id, "runs": runs, "text": text})).collect();
+        let mut value =
+            json!({"measured": measured, "pass": pass, "degraded": degraded, "fail": fail, "causes": causes});
+        for (metric, Spread { min, median, max, worst_seed }) in self.spreads() {
+            let [min, median, max] = [min, median, max].map(|value| Some(value).filter(|value| *value != NEVER));
+            value[metric.field] = json!({"min": min, "median": median, "max": max, "worst_seed": worst_seed});
+        }
+        value
+    }
+}
+
+const HEAD: [&str; 4] = ["min", "median", "max", "worst seed"];
+
+/// The status of a run. `--fail-on degraded` fails the command and leaves the run DEGRADED.
+fn status(result: &CaseResult) -> Option<Status> {
+    match (&result.failure, &result.metrics) {
+        (Some(failure), _) if failure.law != faultline_report::report::limits::FAIL_ON_DEGRADED => Some(Status::Fail),
+        (_, metrics) => metrics.as_ref().map(|metrics| metrics.status),
+    }
+}

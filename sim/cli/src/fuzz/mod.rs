@@ -1,0 +1,226 @@
+//! `sim fuzz`: many schedules, and what they broke.
+
+pub(super) mod args;
+mod impact;
+mod page;
+mod progress;
+pub(super) mod repeat;
+mod report;
+pub(super) mod session;
+
+use std::cell::RefCell;
+use std::io::Write;
+use std::time::Duration;
+
+use faultline_campaigns::fuzz::campaign::{self, News};
+use faultline_campaigns::fuzz::case::Forks;
+use faultline_campaigns::fuzz::guided;
+use faultline_campaigns::fuzz::measured::Measured;
+use faultline_campaigns::fuzz::spec::{Spec, Strategy};
+use faultline_scenario::Scenario;
+use faultline_scenario::swarm::{Configuration, Profile, SEEDS_PER_WORLD, Swarm};
+use faultline_types::defect::{Defect, System};
+
+use self::args::{FuzzArgs, StrategyArg};
+use self::repeat::Repeat;
+use self::session::Session;
+use super::changes::{Changes, length};
+use super::{Exit, Failure, campaign as threads, input, output, plan};
+
+const DEFAULT_SCENARIO: &str = "stretch-cluster";
+/// Seeds, if neither they nor a time are given.
+const DEFAULT_SEEDS: (u64, u64) = (0, 100);
+
+/// Runs a campaign.
+///
+/// # Errors
+/// The input is bad, or the output cannot be written.
+pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
+    let spec = spec(args)?;
+    let swarm = spec.swarm().map_err(Failure::Input)?;
+    if args.show {
+        return show(&spec, &swarm);
+    }
+    let time = args.time.as_deref().map(time).transpose()?;
+    let limits = args.gate.limits();
+    let runner = Measured { inner: Forks, enabled: limits.is_any() };
+    let session = RefCell::new(Session::new(&args.outputs, &spec, &swarm.base, time, limits)?);
+    let stop = threads::interruptible()?;
+    let done: Vec<u64> = session.borrow().done();
+    let is_done = |seed: u64| done.binary_search(&seed).is_ok();
+    let jobs = threads::threads(args.jobs);
+    let ran = match spec.strategy {
+        Strategy::Random => {
+            let on_news = &mut |news| session.borrow_mut().on_news(news, &stop);
+            campaign::run(&spec, &swarm, &runner, jobs, &is_done, &stop, on_news)
+        }
+        Strategy::Guided => {
+            let mut corpus = session.borrow_mut().corpus()?;
+            guided::run(
+                (&spec, &swarm),
+                &runner,
+                jobs,
+                &mut corpus,
+                (&is_done, &stop),
+                &mut |news| session.borrow_mut().on_news(news, &stop),
+                &mut |corpus, admitted| session.borrow().keep_corpus(corpus, admitted),
+            )
+        }
+    };
+    // An interrupt may come after the last news.
+    let ran = ran.and_then(|()| session.borrow_mut().on_news(News::Tick, &stop));
+    // What was found before a disk was full is told as well.
+    let verdict = session.into_inner().finish(
+        &args.outputs,
+        &spec,
+        &Repeat::new(&spec),
+        &unchecked(&swarm.base, spec.configuration),
+    )?;
+    Ok(verdict.despite(ran.err()))
+}
+
+/// The note on expectations of the scenario that a campaign does not check; empty if there are none.
+fn unchecked(scenario: &Scenario, configuration: Configuration) -> String {
+    let mut kept = scenario.clone();
+    kept.drop_schedule_expectations();
+    let count = |id| {
+        let expect = scenario.seen_from(id).expect;
+        let losses = expect.permitted_losses.is_some() && configuration == Configuration::Drawn;
+        let at_end = expect.at_end.len() - kept.seen_from(id).expect.at_end.len();
+        expect.throughout.len() + expect.totals.len() + expect.checks.len() + at_end + usize::from(losses)
+    };
+    match scenario.cluster_ids().map(count).sum::<usize>() {
+        0 => String::new(),
+        count => format!(
+            "\nNot checked: {} of the scenario, written for its own faults. `sim survey` checks them; here use --max-outage, \
+             --max-lost or --min-availability.\n",
+            faultline_analysis::story::many(count as u64, "expectation")
+        ),
+    }
+}
+
+/// What the flags mean.
+fn spec(args: &FuzzArgs) -> Result<Spec, Failure> {
+    let own_files = args.cluster.is_given();
+    let scenario = if args.scenario.is_none() && !args.cluster.has_files() {
+        args.cluster.apply_to_default(base(None, &args.defect, &args.changes)?)?
+    } else if own_files {
+        let chosen = args.cluster.choose(args.scenario.as_deref(), DEFAULT_SCENARIO)?;
+        chosen.remarks.iter().for_each(output::say);
+        changed(chosen.scenario, &args.defect, &args.changes)?
+    } else {
+        base(args.scenario.as_deref(), &args.defect, &args.changes)?
+    };
+    if args.strategy == StrategyArg::Guided && args.shard.1 > 1 {
+        let why = "guided search learns from all of its cases; give each machine other `--seeds` instead";
+        return Err(Failure::Input(format!("--shard {}/{}: {why}", args.shard.0, args.shard.1)));
+    }
+    let profile = Profile::parse(&args.profile).map_err(|error| Failure::Input(format!("--profile: {error}")))?;
+    let (from, to) = match (args.seeds, &args.time) {
+        (Some((from, to)), _) => (from, Some(to)),
+        (None, Some(_)) => (0, None),
+        (None, None) => (DEFAULT_SEEDS.0, Some(DEFAULT_SEEDS.1)),
+    };
+    if !args.show {
+        plan::check_memory(&scenario, to.map_or(u64::MAX, |to| to - from), threads::threads(args.jobs))?;
+    }
+    let spec = Spec {
+        build: faultline_report::build_identity(),
+        name: scenario.name.clone(),
+        scenario: scenario.to_yaml(),
+        profile,
+        // A generated configuration would discard the given cluster or settings.
+        configuration: if args.keep_configuration || own_files { Configuration::Kept } else { Configuration::Drawn },
+        strategy: args.strategy.into(),
+        from,
+        to,
+        shard: args.shard,
+    };
+    if to.is_some_and(|to| !(from..to).any(|seed| spec.includes(seed))) {
+        let ((part, of), seeds) = (args.shard, spec.seeds());
+        return Err(Failure::Input(format!(
+            "--shard {part}/{of}: none of the seeds {seeds} is in this part. {SEEDS_PER_WORLD} seeds share a world and stay \
+             together, so that {of} parts take {} seeds or more",
+            of.saturating_mul(SEEDS_PER_WORLD)
+        )));
+    }
+    Ok(spec)
+}
+
+/// The scenario that worlds are drawn from. Without a name it is the small one that campaigns run by default.
+///
+/// # Errors
+/// There is no such scenario or defect, or a change does not fit.
+pub(super) fn base(name: Option<&str>, defects: &[String], changes: &Changes) -> Result<Scenario, Failure> {
+    let scenario = input::scenario(name.unwrap_or(DEFAULT_SCENARIO))?;
+    let mut changes = changes.clone();
+    if name.is_none() {
+        changes = Changes {
+            duration: changes.duration.or_else(|| Some("120s".to_owned())),
+            topics: changes.topics.or(Some(1)),
+            partitions: changes.partitions.or(Some(10)),
+            rate: changes.rate.or(Some(100)),
+            known_breaches: changes.known_breaches,
+        };
+    }
+    changed(scenario, defects, &changes)
+}
+
+/// The scenario with these defects and changes.
+fn changed(mut scenario: Scenario, defects: &[String], changes: &Changes) -> Result<Scenario, Failure> {
+    switch_on(&mut scenario, defects)?;
+    if let Some(phase) = changes.duration.as_deref().and_then(length) {
+        // Worlds leave the scenario's own faults out; those that no longer fit must not refuse the rest.
+        scenario.faults.retain(|fault| fault.last_event() <= phase);
+    }
+    plan::change(&mut scenario, changes)?;
+    Ok(scenario)
+}
+
+/// The defect of a word, or of its id.
+///
+/// # Errors
+/// There is none.
+pub(super) fn defect(word: &str) -> Result<Defect, Failure> {
+    Defect::ALL.iter().copied().find(|defect| defect.word() == word || defect.facts().id == word).ok_or_else(|| {
+        let known = Defect::ALL.iter().map(|defect| defect.word());
+        let hint = faultline_scenario::nearest::hint(word, known);
+        Failure::Input(format!("there is no defect `{word}`{hint}; `sim defects list` names them all"))
+    })
+}
+
+/// Switches defects on, as if the scenario file had named them.
+fn switch_on(scenario: &mut Scenario, words: &[String]) -> Result<(), Failure> {
+    for word in words {
+        let defect = defect(word)?;
+        *scenario = scenario.try_in_each_cluster(|scenario| {
+            let cluster = &mut scenario.cluster;
+            match defect.facts().system {
+                System::Kafka if !cluster.has_kafka() => {
+                    return Err(Failure::Input(format!("--defect {word}: this scenario has no Kafka cluster")));
+                }
+                System::Kafka => cluster.kafka.defects = cluster.kafka.defects.with(defect),
+                System::ZooKeeper => cluster.zookeeper.defects = cluster.zookeeper.defects.with(defect),
+            }
+            Ok(())
+        })?;
+    }
+    Ok(())
+}
+
+fn time(text: &str) -> Result<Duration, Failure> {
+    let span = length(text).filter(|span| span.as_ns() > 0);
+    let expected =
+        || Failure::Input(format!("--for {text}: expected a number with a unit, above zero, such as 90s or 10m"));
+    span.map(|span| Duration::from_nanos(span.as_ns())).ok_or_else(expected)
+}
+
+/// Prints the first seed's case.
+fn show(spec: &Spec, swarm: &Swarm) -> Result<Exit, Failure> {
+    let case = swarm.case(spec.from);
+    let mut out = output::stdout();
+    writeln!(out, "# Seed {} of {} and profile `{}`.", spec.from, spec.name, spec.profile.word())?;
+    writeln!(out, "# Run it with `sim run FILE {}`.", case.seeds.flags())?;
+    write!(out, "{}", case.schedule.written_into(&case.scenario).to_yaml())?;
+    Ok(Exit::Clean)
+}

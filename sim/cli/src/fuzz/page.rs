@@ -1,0 +1,99 @@
+//! A campaign as a page: every case, what broke, and what was reached.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use faultline_campaigns::fuzz::case::CaseResult;
+use faultline_campaigns::fuzz::findings::Group;
+use faultline_campaigns::fuzz::spec::Spec;
+use faultline_campaigns::fuzz::summary::Summary;
+use faultline_report::page::Command;
+use faultline_report::page::sheet::{self, Bars, Cases, FailureKind, Part, Sheet};
+use faultline_report::report::command::command;
+use faultline_report::report::violations::known_defect;
+use faultline_types::defect::Defects;
+use faultline_types::time::Instant;
+
+use super::impact::Impacts;
+use super::repeat::Repeat;
+use super::report::cases;
+
+/// The page. Replay files lie in `folder`, and commands work where the campaign was begun.
+pub(super) fn html(
+    spec: &Spec,
+    results: &BTreeMap<u64, CaseResult>,
+    summary: &Summary,
+    impacts: &Impacts<'_>,
+    repeat: &Repeat,
+    folder: &Path,
+    defects: Defects,
+) -> String {
+    let cases = cases(spec);
+    let one = cases.trim_end_matches('s');
+    let failures = summary.groups.iter().map(|group| failure(group, repeat, folder, defects)).collect();
+    let share = |(word, count): (&String, &u64)| (word.clone(), *count as f64 / summary.cases.max(1) as f64);
+    sheet::html(&Sheet {
+        title: format!("{}, seeds {}", spec.name, spec.seeds()),
+        verdict: impacts.headline(),
+        clean: summary.failures == 0,
+        parts: impacts
+            .part()
+            .into_iter()
+            .chain([
+                Part::Cases(Cases {
+                    one,
+                    ran: stretches(results.keys().copied()),
+                    failed: failed(results, summary),
+                    failures,
+                }),
+                Part::Bars(Bars {
+                    title: format!("What {cases} reached"),
+                    bars: summary.reached.iter().map(share).collect(),
+                }),
+            ])
+            .collect(),
+        commands: Vec::new(),
+    })
+}
+
+fn failure(group: &Group, repeat: &Repeat, folder: &Path, defects: Defects) -> FailureKind {
+    let mut commands = vec![Command { what: "The smallest seed again", text: repeat.command(group.smallest) }];
+    if let Some(file) = &group.replay {
+        let file = folder.join(file).display().to_string();
+        commands.push(Command { what: "A page of that run", text: command(["report", &file]) });
+        commands.push(Command { what: "Make it small", text: command(["shrink", &file]) });
+    }
+    let cause = known_defect(&group.law, Instant::ZERO, defects);
+    let what = cause.map_or_else(|| group.what.clone(), |cause| format!("{}. {}", group.what, cause.text));
+    FailureKind { law: group.law.clone(), what, seeds: group.seeds, commands }
+}
+
+/// First and last of the numbers that follow one another.
+fn stretches(seeds: impl Iterator<Item = u64>) -> Vec<(u64, u64)> {
+    let mut stretches: Vec<(u64, u64)> = Vec::new();
+    for seed in seeds {
+        match stretches.last_mut() {
+            Some((_, last)) if last.checked_add(1) == Some(seed) => *last = seed,
+            _ => stretches.push((seed, seed)),
+        }
+    }
+    stretches
+}
+
+/// The seeds that failed, each with the position of its kind.
+fn failed(results: &BTreeMap<u64, CaseResult>, summary: &Summary) -> Vec<(u64, usize)> {
+    let kinds = summary.groups.iter().enumerate();
+    let kinds: BTreeMap<(&str, &str), usize> =
+        kinds.map(|(kind, group)| ((group.law.as_str(), group.signature.as_str()), kind)).collect();
+    let kind = |result: &CaseResult| {
+        let failure = result.failure.as_ref()?;
+        Some((result.seed, *kinds.get(&(failure.law.as_str(), failure.signature.as_str()))?))
+    };
+    results.values().filter_map(kind).collect()
+}
+
+#[test]
+fn seeds_in_a_row_are_one_stretch() {
+    assert_eq!(stretches([].into_iter()), []);
+    assert_eq!(stretches([0, 1, 2, 8, 9, 24, u64::MAX].into_iter()), [(0, 2), (8, 9), (24, 24), (u64::MAX, u64::MAX)]);
+}

@@ -1,0 +1,170 @@
+//! What `sim fuzz` prints at its end, and the JSON summary.
+
+use std::fmt::Write as _;
+use std::path::Path;
+use std::time::Duration;
+
+use faultline_analysis::story::many;
+use faultline_campaigns::fuzz::findings::Group;
+use faultline_campaigns::fuzz::memory;
+use faultline_campaigns::fuzz::spec::Spec;
+use faultline_campaigns::fuzz::summary::Summary;
+use faultline_report::report::command::command;
+use faultline_report::report::violations::known_defect;
+use faultline_scenario::swarm::Configuration;
+use faultline_types::defect::Defects;
+use faultline_types::time::{Instant, Span};
+use serde_json::json;
+
+use super::impact::Impacts;
+use super::repeat::Repeat;
+
+/// How fast it went: of the cases that were run now, not of those that an earlier campaign had finished.
+pub(super) struct Speed {
+    /// Cases.
+    pub(super) cases: u64,
+    /// Inputs.
+    pub(super) inputs: u64,
+    /// Real time.
+    pub(super) elapsed: Duration,
+}
+
+impl Speed {
+    fn per_second(&self, count: u64) -> f64 {
+        let seconds = self.elapsed.as_secs_f64();
+        if seconds > 0.0 { count as f64 / seconds } else { 0.0 }
+    }
+}
+
+/// What the cases of a campaign are called.
+pub(super) fn cases(spec: &Spec) -> &'static str {
+    if spec.configuration == Configuration::AsWritten { "runs" } else { "schedules" }
+}
+
+/// The report for people. Replay files lie in `folder`; `more` stands before the failures.
+pub(super) fn text(
+    spec: &Spec,
+    summary: &Summary,
+    speed: &Speed,
+    repeat: &Repeat,
+    (folder, more): (Option<&Path>, &str),
+    defects: Defects,
+) -> String {
+    let mut out = String::new();
+    let cases = cases(spec);
+    let of = match spec.configuration {
+        Configuration::AsWritten => String::new(),
+        _ => format!(" of profile `{}`", spec.profile.word()),
+    };
+    let one = cases.trim_end_matches('s');
+    let _ = writeln!(
+        out,
+        "{}: {}{of}, seeds {}, {} of virtual time, {} inputs",
+        spec.name,
+        many(summary.cases, one),
+        spec.seeds(),
+        Span::from_ns(summary.virtual_ns),
+        summary.inputs
+    );
+    // Two surveys are compared as they are printed.
+    if speed.cases > 0 && spec.configuration != Configuration::AsWritten {
+        let peak = memory::peak().map_or_else(String::new, |bytes| format!(", peak memory {} MiB", bytes >> 20));
+        let _ = writeln!(
+            out,
+            "{} run now in {:.1} s: {:.1} {cases}/s, {:.0} inputs/s{peak}",
+            speed.cases,
+            speed.elapsed.as_secs_f64(),
+            speed.per_second(speed.cases),
+            speed.per_second(speed.inputs)
+        );
+    }
+    let _ = writeln!(out, "\nshare of {cases} with");
+    for (word, count) in &summary.reached {
+        let permille = count * 1000 / summary.cases.max(1);
+        let _ = writeln!(out, "  {word:<26} {:>3}.{} %", permille / 10, permille % 10);
+    }
+    out.push_str(more);
+    let _ = writeln!(out, "\n{} of {} failed", summary.failures, many(summary.cases, one));
+    for group in &summary.groups {
+        // A gate concerns the whole run, whatever its number of faults.
+        let faults = if group.law.starts_with("--") {
+            String::new()
+        } else {
+            format!(" ({})", many(group.faults as u64, "fault"))
+        };
+        let (runs, Group { law, smallest, what, .. }) = (many(group.seeds, one), group);
+        let law = faultline_invariants::Law::label_of(law);
+        let _ = writeln!(out, "\n{law} in {runs}, the smallest seed is {smallest}{faults}: {what}");
+        if let Some(cause) = known_defect(&group.law, Instant::ZERO, defects) {
+            let _ = writeln!(out, "  cause   {}", cause.text);
+        }
+        let _ = writeln!(out, "  repeat  {}", repeat.command(group.smallest));
+        if let Some(file) = group.replay.as_deref() {
+            let file = folder.map_or_else(|| file.to_owned(), |folder| folder.join(file).display().to_string());
+            let _ = writeln!(out, "  replay  {}", command(["replay", &file]));
+            let _ = writeln!(out, "  shrink  {}", command(["shrink", &file]));
+        }
+    }
+    let _ = writeln!(out, "fingerprint of all {:016x}", summary.fingerprint);
+    out
+}
+
+/// The summary for programs.
+pub(super) fn json(
+    spec: &Spec,
+    summary: &Summary,
+    speed: &Speed,
+    repeat: &Repeat,
+    impacts: &Impacts<'_>,
+    (interrupted, warnings, not_simulated): (bool, &[String], &[String]),
+) -> String {
+    let groups: Vec<_> = summary
+        .groups
+        .iter()
+        .map(|group| {
+            json!({
+                "law": group.law,
+                "signature": group.signature,
+                "schedules": group.seeds,
+                "smallest_seed": group.smallest,
+                "faults": group.faults,
+                "at_ns": group.at_ns,
+                "what": group.what,
+                "replay": group.replay,
+                "repeat": repeat.command(group.smallest),
+            })
+        })
+        .collect();
+    let as_written = spec.configuration == Configuration::AsWritten;
+    let value = json!({
+        "type": if as_written { "survey" } else { "fuzz" },
+        "build": spec.build,
+        "scenario": spec.name,
+        "profile": spec.profile,
+        "configuration": spec.configuration,
+        "strategy": spec.strategy,
+        "seeds": spec.seeds(),
+        "shard": format!("{}/{}", spec.shard.0, spec.shard.1),
+        "interrupted": interrupted,
+        "warnings": warnings,
+        "status": impacts.status(),
+        "impact": impacts.json(),
+        "not_simulated": not_simulated,
+        "schedules": summary.cases,
+        "failures": summary.failures,
+        "panics": summary.panics,
+        "inputs": summary.inputs,
+        "virtual_ns": summary.virtual_ns,
+        "fingerprint": format!("{:016x}", summary.fingerprint),
+        "reached": summary.reached,
+        "groups": groups,
+        "run_now": {
+            "schedules": speed.cases,
+            "inputs": speed.inputs,
+            "seconds": speed.elapsed.as_secs_f64(),
+            "schedules_per_second": speed.per_second(speed.cases),
+            "peak_memory_bytes": memory::peak(),
+        },
+    });
+    format!("{value:#}\n")
+}

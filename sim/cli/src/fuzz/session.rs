@@ -1,0 +1,255 @@
+//! A campaign that this process runs: what is kept, shown and reported of it.
+
+use std::collections::BTreeMap;
+use std::io::Write;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use faultline_campaigns::fuzz::campaign::News;
+use faultline_campaigns::fuzz::case::CaseResult;
+use faultline_campaigns::fuzz::guided::Admitted;
+use faultline_campaigns::fuzz::guided::corpus::Corpus;
+use faultline_campaigns::fuzz::spec::Spec;
+use faultline_campaigns::fuzz::store::{Store, StoreError, write_atomically};
+use faultline_campaigns::fuzz::summary::Summary;
+use faultline_campaigns::fuzz::{annotate, junit};
+use faultline_record::record::Record;
+use faultline_report::report::answer;
+use faultline_report::report::limits::Limits;
+use faultline_scenario::Scenario;
+use faultline_types::defect::Defects;
+
+use super::args::{Annotate, Outputs};
+use super::impact::Impacts;
+use super::page;
+use super::progress::Progress;
+use super::repeat::Repeat;
+use super::report::{self, Speed};
+use crate::args::Format;
+use crate::stopwatch::Stopwatch;
+use crate::{Exit, Failure, advice, output, recording};
+
+/// The page within the output directory.
+const PAGE: &str = "index.html";
+
+/// A campaign that is being run by this process.
+pub(crate) struct Session {
+    store: Option<Store>,
+    results: BTreeMap<u64, CaseResult>,
+    /// Without an output directory: of each kind of failure the record of the smallest seed.
+    records: BTreeMap<(String, String), (u64, Box<Record>)>,
+    progress: Progress,
+    stopwatch: Stopwatch,
+    time: Option<Duration>,
+    timed_out: bool,
+    ran: (u64, u64),
+    stopped: bool,
+    /// Of the cluster's settings.
+    warnings: Vec<String>,
+    not_simulated: Vec<String>,
+    limits: Limits,
+    /// Known bugs that are enabled.
+    defects: Defects,
+}
+
+impl Session {
+    /// Begins, or goes on with what `outputs` has kept of it. `base` is the scenario that cases are drawn from.
+    ///
+    /// # Errors
+    /// The output directory cannot be used.
+    pub(crate) fn new(
+        outputs: &Outputs,
+        spec: &Spec,
+        base: &Scenario,
+        time: Option<Duration>,
+        limits: Limits,
+    ) -> Result<Self, Failure> {
+        let warnings = advice::warnings(base);
+        warnings.iter().for_each(|warning| output::say(format_args!("warning: {warning}")));
+        let (store, mut results) = match &outputs.out {
+            Some(folder) => {
+                let (store, results) = Store::open(folder, spec)?;
+                if store.begun_by() != spec.build {
+                    let folder = folder.display();
+                    output::say(format_args!(
+                        "{folder} was begun by {}, this is {}: what was run stays as it was, and the rest is run by this build",
+                        store.begun_by(),
+                        spec.build
+                    ));
+                }
+                (Some(store), results)
+            }
+            None => (None, BTreeMap::new()),
+        };
+        if limits.is_any() {
+            // A gate cannot pass a run whose impact was never measured, so those are run again.
+            results.retain(|_, result| result.metrics.is_some() || result.failure.is_some());
+            results.values_mut().for_each(|result| result.enforce(&limits));
+        }
+        let total = spec.to.map(|to| (spec.from..to).filter(|seed| spec.includes(*seed)).count() as u64);
+        let failures = results.values().filter(|result| result.failure.is_some()).count() as u64;
+        let stopwatch = Stopwatch::start();
+        let progress = Progress::new(report::cases(spec), total, results.len() as u64, failures);
+        Ok(Self {
+            store,
+            results,
+            records: BTreeMap::new(),
+            progress,
+            stopwatch,
+            time,
+            timed_out: false,
+            ran: (0, 0),
+            stopped: false,
+            warnings,
+            not_simulated: answer::not_simulated(base),
+            limits,
+            defects: base.defects(),
+        })
+    }
+
+    pub(crate) fn corpus(&self) -> Result<Corpus, Failure> {
+        Ok(self.store.as_ref().map(Store::corpus).transpose()?.unwrap_or_default())
+    }
+
+    pub(crate) fn keep_corpus(&self, corpus: &Corpus, admitted: &[Admitted]) -> Result<(), Failure> {
+        Ok(self.store.as_ref().map_or(Ok(()), |store| store.keep_corpus(corpus, admitted))?)
+    }
+
+    pub(crate) fn on_news(&mut self, news: News, stop: &AtomicBool) -> Result<(), Failure> {
+        if let News::Finished(mut result, record) = news {
+            let kept = match &mut self.store {
+                Some(store) => store.keep(&mut result, record.as_deref()),
+                None => {
+                    self.hold(&result, record);
+                    Ok(())
+                }
+            };
+            // The stored result stays free of gates, so that the campaign can be continued with others.
+            result.enforce(&self.limits);
+            self.ran = (self.ran.0 + 1, self.ran.1 + result.inputs);
+            self.progress.finished(result.failure.is_some());
+            self.results.insert(result.seed, result);
+            kept?;
+        }
+        let elapsed = self.stopwatch.elapsed();
+        if let Some(line) = self.progress.tick(elapsed) {
+            output::say(line);
+        }
+        if self.time.is_some_and(|time| elapsed >= time) {
+            self.timed_out = true;
+            stop.store(true, Ordering::Relaxed);
+        }
+        self.stopped = stop.load(Ordering::Relaxed) && !self.timed_out;
+        Ok(())
+    }
+
+    /// Keeps the record of the smallest seed of each kind of failure.
+    fn hold(&mut self, result: &CaseResult, record: Option<Box<Record>>) {
+        let (Some(failure), Some(record)) = (&result.failure, record) else { return };
+        let key = (failure.law.clone(), failure.signature.clone());
+        if self.records.get(&key).is_none_or(|(seed, _)| result.seed < *seed) {
+            self.records.insert(key, (result.seed, record));
+        }
+    }
+
+    /// Writes what was held, into the current directory. Returns why a file is missing.
+    fn write_held(&mut self) -> Vec<Failure> {
+        let mut missing = Vec::new();
+        for (seed, record) in std::mem::take(&mut self.records).into_values() {
+            let name = recording::own_name(&record);
+            if let Err(error) = faultline_record::file::write(&name, &record) {
+                missing.push(StoreError::from(error).into());
+                continue;
+            }
+            let result = self.results.get_mut(&seed).and_then(|result| result.failure.as_mut());
+            if let Some(failure) = result {
+                failure.replay = Some(name.display().to_string());
+            }
+        }
+        missing
+    }
+
+    /// The seeds that are finished, ascending.
+    pub(crate) fn done(&self) -> Vec<u64> {
+        self.results.keys().copied().collect()
+    }
+
+    /// Reports. `more` stands before the failures.
+    ///
+    /// # Errors
+    /// Nothing was run.
+    pub(crate) fn finish(
+        mut self,
+        outputs: &Outputs,
+        spec: &Spec,
+        repeat: &Repeat,
+        more: &str,
+    ) -> Result<Exit, Failure> {
+        self.progress.clear();
+        let mut missing = self.write_held();
+        let summary = Summary::of(&self.results);
+        let speed = Speed { cases: self.ran.0, inputs: self.ran.1, elapsed: self.stopwatch.elapsed() };
+        let folder = self.store.as_ref().map(Store::folder);
+        let mut out = output::report(Format::Text);
+        let impacts = Impacts::new(&self.results, report::cases(spec).trim_end_matches('s'), &self.not_simulated);
+        if summary.cases > 0 {
+            writeln!(out, "{}", impacts.text())?;
+        }
+        write!(out, "{}", report::text(spec, &summary, &speed, repeat, (folder, more), self.defects))?;
+        if wants_annotations(outputs.annotate) {
+            write!(out, "{}", annotate::github(&summary.groups, |seed| repeat.command(seed)))?;
+        }
+        if let Some(folder) = folder {
+            let (path, text) =
+                (folder.join(PAGE), page::html(spec, &self.results, &summary, &impacts, repeat, folder, self.defects));
+            match write_atomically(&path, text.as_bytes()) {
+                Ok(()) => output::say(format_args!("{} shows it", path.display())),
+                Err(error) => missing.push(error.into()),
+            }
+        }
+        if let Some(path) = &outputs.json {
+            let text = report::json(
+                spec,
+                &summary,
+                &speed,
+                repeat,
+                &impacts,
+                (self.stopped, &self.warnings, &self.not_simulated),
+            );
+            missing.extend(write_atomically(path, text.as_bytes()).err().map(Failure::from));
+        }
+        if let Some(path) = &outputs.junit {
+            let text = junit::report(spec, &self.results, |seed| repeat.command(seed));
+            let text = text.map_err(|error| Failure::Internal(error.into()))?;
+            missing.extend(write_atomically(path, text.as_bytes()).err().map(Failure::from));
+        }
+        if self.stopped {
+            let how = if folder.is_some() { "; the same command goes on from here" } else { "" };
+            writeln!(out, "interrupted{how}")?;
+            return Ok(Exit::Interrupted.despite(missing));
+        }
+        if summary.cases == 0 {
+            return Err(Failure::Input("no schedule was run; give it more time with --for".to_owned()));
+        }
+        let verdict = match (summary.panics, summary.failures) {
+            (0, 0) => Exit::Clean,
+            (0, _) => Exit::Broken,
+            _ => Exit::Internal,
+        };
+        Ok(verdict.despite(missing))
+    }
+}
+
+fn wants_annotations(annotate: Option<Annotate>) -> bool {
+    match annotate {
+        Some(annotate) => annotate == Annotate::Github,
+        None => std::env::var_os("GITHUB_ACTIONS").is_some_and(|value| value == "true"),
+    }
+}
+
+impl From<StoreError> for Failure {
+    fn from(error: StoreError) -> Self {
+        // A directory that cannot be used is for the user to mend.
+        Self::Input(error.to_string())
+    }
+}

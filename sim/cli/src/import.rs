@@ -1,0 +1,90 @@
+//! `sim import`: an operator's own files, or an experiment of another tool, as a scenario file.
+
+use std::io::Write;
+use std::path::PathBuf;
+
+use clap::Args;
+use faultline_report::report::command::command;
+use faultline_report::report::text;
+use faultline_scenario::Scenario;
+
+use super::args::Format;
+use super::cluster::{self, ClusterArgs};
+use super::experiment::{self, CheckArgs};
+use super::{Exit, Failure, advice, output};
+
+/// `sim import`.
+#[derive(Debug, Args)]
+pub struct ImportArgs {
+    /// Your own files, as `--cluster` takes them; or an experiment of another tool, such as a shell script of `tc` and `iptables`.
+    pub files: Vec<String>,
+    /// Where to write the scenario; standard output if not given.
+    #[arg(long = "out", short = 'o', visible_alias = "output", value_name = "FILE")]
+    pub output: Option<PathBuf>,
+    /// Files by kind, and answers to what they leave open.
+    #[command(flatten)]
+    pub cluster: ClusterArgs,
+    /// What is wrong with experiments of other tools.
+    #[command(flatten)]
+    pub check: CheckArgs,
+}
+
+/// Writes the cluster in the files as a scenario, with what was assumed as comments at its head.
+///
+/// # Errors
+/// The files are bad, or the scenario cannot be written.
+pub(super) fn import(args: &ImportArgs) -> Result<Exit, Failure> {
+    let (experiments, others) = experiment::separate(&args.files)?;
+    if args.check.check {
+        return match others.first() {
+            None if !experiments.is_empty() => args.check.check(&experiments, &args.cluster.onto.given()),
+            other => {
+                let name = other.map(|name| format!("{name}: ")).unwrap_or_default();
+                let what = "expected experiments to check, such as `sim import --check drill.sh`";
+                let what = others.first().and_then(|name| cluster::program(name)).unwrap_or(what);
+                Err(Failure::Input(format!("{name}{what}")))
+            }
+        };
+    }
+    match &experiments[..] {
+        [] => {}
+        [file] => {
+            let named = args.output.as_deref().and_then(experiment::name_of);
+            let name = named.unwrap_or_else(|| file.scenario_name());
+            let mut placed = experiment::place(&name, file, &args.cluster, &others)?;
+            let scenario = args.cluster.apply_set(placed.scenario, true, &mut placed.remarks)?;
+            return write(args, &scenario, &placed.remarks);
+        }
+        several => {
+            let names: Vec<&str> = several.iter().map(|file| file.name.as_str()).collect();
+            let what = "one scenario holds one experiment: import them one by one, or `--check` them all";
+            return Err(Failure::Input(format!("{}: {what}", names.join(", "))));
+        }
+    }
+    let name = args.output.as_deref().and_then(experiment::name_of).unwrap_or_else(|| experiment::UNNAMED.to_owned());
+    let Some((scenario, mut remarks)) = args.cluster.scenario(&name, &args.files)? else {
+        let what = "expected your own files, such as `sim import conf/*.properties conf/zoo.cfg -o mine.yaml`";
+        return Err(Failure::Input(what.to_owned()));
+    };
+    let scenario = args.cluster.apply_set(scenario, false, &mut remarks)?;
+    remarks.extend(advice::further_warnings(&scenario, &remarks).iter().map(|warning| format!("warning: {warning}")));
+    write(args, &scenario, &remarks)
+}
+
+/// Writes the scenario with the remarks at its head, and tells them where it goes into a file.
+fn write(args: &ImportArgs, scenario: &Scenario, remarks: &[String]) -> Result<Exit, Failure> {
+    let comments: String = remarks.iter().map(|remark| format!("# {}\n", remark.replace('\n', " "))).collect();
+    let file = format!("{comments}{}", scenario.to_yaml());
+    let Some(path) = &args.output else {
+        write!(output::stdout(), "{file}")?;
+        return Ok(Exit::Clean);
+    };
+    let clusters = scenario.cluster_ids().map(|id| text::members(&scenario.seen_from(id).cluster));
+    let clusters: Vec<String> = clusters.collect();
+    faultline_record::file::write_whole(path, file.as_bytes()).map_err(|error| Failure::Input(error.to_string()))?;
+    let mut out = output::report(Format::Text);
+    remarks.iter().try_for_each(|remark| writeln!(out, "{remark}"))?;
+    let run = command(["run", &path.to_string_lossy()]);
+    writeln!(out, "{}: {}; `{run}` runs it", path.display(), clusters.join("; "))?;
+    Ok(Exit::Clean)
+}

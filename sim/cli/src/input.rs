@@ -1,0 +1,149 @@
+//! Reads scenarios and other files that were named on the command line.
+
+use std::fmt::Display;
+use std::io::Read;
+use std::path::Path;
+use std::sync::OnceLock;
+
+use faultline_record::base;
+use faultline_record::record::Record;
+use faultline_report::report::command::{command, quoted};
+use faultline_scenario::encoding::{self, EncodingError};
+use faultline_scenario::schedule::Schedule;
+use faultline_scenario::{Scenario, ScenarioError};
+
+use super::set::SetArgs;
+use super::{Failure, defects};
+
+/// What is typed for standard input in place of a file.
+pub(super) const STANDARD_INPUT: &str = "-";
+
+/// The scenario of that name or path; `-` is standard input.
+///
+/// # Errors
+/// There is none, or it cannot be read.
+pub(super) fn scenario(name_or_path: &str) -> Result<Scenario, Failure> {
+    let looks_like_a_file = name_or_path == STANDARD_INPUT || base::is_path(name_or_path);
+    if looks_like_a_file {
+        return scenario_file(Path::new(name_or_path));
+    }
+    let entry = faultline_scenario::library::find(name_or_path).map_err(Failure::Input)?;
+    entry.scenario().map_err(|errors| list(&errors))
+}
+
+/// The scenario in a file.
+///
+/// # Errors
+/// It cannot be read.
+pub(super) fn scenario_file(path: &Path) -> Result<Scenario, Failure> {
+    let text = read(path)?;
+    base::parse(path, &text).map_err(|errors| list(&errors))
+}
+
+/// The scenario `name_or_path`, called `name`, as a file would have it that says nothing but another release of Kafka.
+///
+/// # Errors
+/// Why it cannot have that release.
+pub(super) fn scenario_in_release(name_or_path: &str, name: &str, release: &str) -> Result<Scenario, String> {
+    if name_or_path == STANDARD_INPUT {
+        return Err("a scenario from standard input has the release that it names".to_owned());
+    }
+    let path = Path::new(name_or_path);
+    let base = match path.file_name().filter(|_| base::is_path(name_or_path)) {
+        Some(file) => format!("./{}", file.to_string_lossy()),
+        None => name_or_path.to_owned(),
+    };
+    let said = |text: &str| serde_json::Value::from(text).to_string();
+    let text =
+        format!("name: {}\nbase: {}\ncluster: {{kafka: {{version: {}}}}}\n", said(name), said(&base), said(release));
+    let why = |errors: Vec<ScenarioError>| errors.into_iter().map(|error| error.message).collect::<Vec<_>>().join("; ");
+    base::parse(path, &text).map_err(why)
+}
+
+/// The recorded run in a replay file.
+///
+/// # Errors
+/// It cannot be read. Of a scenario it is said how to get a replay file.
+pub(super) fn record(path: &Path) -> Result<Record, Failure> {
+    faultline_record::file::read(path).map_err(|error| {
+        let is_scenario = path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml");
+        let run = quoted(["run".as_ref(), path.as_os_str()].map(|word| word.to_string_lossy()));
+        let hint =
+            if is_scenario { format!("; `sim {run} --record FILE` makes one of a scenario") } else { String::new() };
+        Failure::Input(format!("{error}{hint}"))
+    })
+}
+
+/// The schedule of a replay file, or the one that a scenario draws from `seed`, or from the first that is known to be worth a look; with its
+/// scenario and seed.
+///
+/// # Errors
+/// It cannot be read, or a replay file was given another seed.
+pub(super) fn schedule(what: &str, seed: Option<u64>, set: &SetArgs) -> Result<(Scenario, Schedule, u64), Failure> {
+    if what.ends_with(".flt") {
+        if seed.is_some() {
+            return Err(Failure::Input("--seed: a replay file has its own schedule".to_owned()));
+        }
+        set.refuse_for_replay(what)?;
+        let record = record(what.as_ref())?;
+        return Ok((record.scenario, record.schedule, record.seeds.faults));
+    }
+    let scenario = set.apply(scenario(what)?)?;
+    let seed = seed.unwrap_or_else(|| defects::first_schedule(&scenario));
+    let schedule = Schedule::draw(&scenario, seed);
+    Ok((scenario, schedule, seed))
+}
+
+/// What is said of a text in which nothing stands.
+pub(super) fn emptiness(text: &str) -> Option<&'static str> {
+    let nothing = ["", "---", "...", "{}", "[]"];
+    let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
+    let rest: Vec<&str> = lines.filter(|line| !nothing.contains(line)).collect();
+    match rest.iter().all(|line| line.starts_with('#')) {
+        true if rest.is_empty() => Some("the file is empty"),
+        true => Some("the file is empty but for comments"),
+        false => None,
+    }
+}
+
+/// The text of a file, in UTF-8 or UTF-16.
+///
+/// # Errors
+/// It cannot be read.
+pub(super) fn read(path: &Path) -> Result<String, Failure> {
+    text(path, encoding::decode)
+}
+
+/// The text of a `.properties` file, which may be ISO 8859-1 besides.
+///
+/// # Errors
+/// It cannot be read.
+pub(super) fn read_properties(path: &Path) -> Result<String, Failure> {
+    text(path, encoding::decode_properties)
+}
+
+fn text(path: &Path, decode: impl Fn(&[u8]) -> Result<String, EncodingError>) -> Result<String, Failure> {
+    let bad = |why: &dyn Display| Failure::Input(format!("{}: {why}", path.display()));
+    let bytes = if path == Path::new(STANDARD_INPUT) { standard_input() } else { std::fs::read(path) };
+    let bytes = bytes.map_err(|error| bad(&error))?;
+    if faultline_record::file::is_replay(&bytes) {
+        return Err(bad(&format!("a replay file; `{}` runs it", command(["replay", &path.to_string_lossy()]))));
+    }
+    decode(&bytes).map_err(|error| bad(&error))
+}
+
+/// All of standard input, however often it is asked for.
+fn standard_input() -> std::io::Result<Vec<u8>> {
+    static READ: OnceLock<Vec<u8>> = OnceLock::new();
+    if let Some(bytes) = READ.get() {
+        return Ok(bytes.clone());
+    }
+    let mut bytes = Vec::new();
+    std::io::stdin().read_to_end(&mut bytes)?;
+    Ok(READ.get_or_init(|| bytes).clone())
+}
+
+/// All errors, a line each.
+pub(super) fn list(errors: &[impl Display]) -> Failure {
+    Failure::Input(errors.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"))
+}

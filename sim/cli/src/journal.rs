@@ -1,0 +1,137 @@
+//! A run as the journal of the Chaos Toolkit, which its reports are made of.
+
+use std::path::{Path, PathBuf};
+
+use chrono::{DateTime, Utc};
+use faultline_experiments::{self as experiments, Activity, Given, Outline, Tool};
+use faultline_run::run::Finished;
+use faultline_types::time::{Instant, Span};
+use serde_json::{Value, json};
+
+use super::Failure;
+use super::cluster::Chosen;
+
+/// The version of `chaostoolkit-lib` whose journals look like this.
+const FORMAT: &str = "1.44.0";
+
+/// A journal that is to be written.
+pub(super) struct Journal {
+    path: PathBuf,
+    outline: Outline,
+}
+
+/// What came of a hypothesis or a probe: `None` if nothing in a simulated cluster tells.
+type Held = Option<bool>;
+
+impl Journal {
+    /// A journal of the experiment that was chosen.
+    ///
+    /// # Errors
+    /// It is none of the Chaos Toolkit.
+    pub(super) fn new(path: &Path, chosen: &Chosen, given: &Given) -> Result<Self, Failure> {
+        let file = chosen.experiment.as_ref().filter(|file| file.tool == Tool::ChaosToolkit);
+        let file = file.ok_or_else(|| {
+            let what = "only an experiment of the Chaos Toolkit has a journal, as in `sim run experiment.json --journal journal.json`";
+            Failure::Input(format!("--journal: {what}"))
+        })?;
+        let (_, outline) = experiments::outlined(&file.text, given)
+            .map_err(|problem| Failure::Input(format!("{}:{problem}", file.name)))?;
+        Ok(Self { path: path.to_owned(), outline })
+    }
+
+    /// Writes it. Times are those of the simulation, which begins with the year 1970.
+    ///
+    /// # Errors
+    /// The file cannot be written.
+    pub(super) fn write(&self, finished: &Finished) -> Result<(), Failure> {
+        let text = format!("{:#}\n", self.json(finished));
+        faultline_record::file::write_whole(&self.path, text.as_bytes())
+            .map_err(|error| Failure::Input(error.to_string()))
+    }
+
+    fn json(&self, finished: &Finished) -> Value {
+        let Outline { experiment, method, rollbacks, end, asks, .. } = &self.outline;
+        let has_hypothesis = experiment.get("steady-state-hypothesis").is_some();
+        let state = |moment: usize, is_asked: bool, at: Span| {
+            if is_asked && has_hypothesis { self.state(finished, moment, at) } else { (Some(true), Value::Null) }
+        };
+        let (_, state_before) = state(0, asks.before, Span::ZERO);
+        let (during, state_during) = state(1, asks.during, *end);
+        let (after, state_after) = state(2, asks.after, *end);
+        let during_all: Vec<Value> = Some(state_during).filter(|state| !state.is_null()).into_iter().collect();
+        let runs = |activities: &[Activity]| -> Vec<Value> {
+            activities.iter().map(|activity| run(activity, finished.start)).collect()
+        };
+        let is_silent = finished.judgement.expectations.iter().any(|met| met.check.is_some() && !met.known);
+        let ended = runs_end(&self.outline, finished.start);
+        json!({
+            "chaoslib-version": FORMAT,
+            "platform": format!("Faultline {}", faultline_report::VERSION),
+            "node": "simulated",
+            "experiment": experiment,
+            "start": date(finished.start),
+            // The toolkit calls a run failed when a probe that it asked gives no answer. One that nothing here could answer is as in its
+            // dry runs, which it completes without judging.
+            "status": if is_silent { "failed" } else { "completed" },
+            "deviated": during == Some(false) || after == Some(false),
+            "steady_states": {"before": state_before, "after": state_after, "during": during_all},
+            "run": runs(method),
+            "rollbacks": runs(rollbacks),
+            "end": date(ended),
+            "duration": seconds(ended - finished.start),
+        })
+    }
+
+    /// The hypothesis as it was found at the first, second or third moment at which the toolkit asks.
+    fn state(&self, finished: &Finished, moment: usize, at: Span) -> (Held, Value) {
+        let mut all = Some(true);
+        let mut probes = Vec::new();
+        for (probe, answers) in self.outline.probes.iter().zip(&self.outline.answers) {
+            // The experiment's wishes are the checks of the scenario, in the same order.
+            let expectations = &finished.judgement.expectations;
+            let met = answers[moment].and_then(|check| expectations.iter().find(|met| met.check == Some(check)));
+            let held = met.filter(|met| met.known).map(|met| met.met);
+            // One that was missed decides; one that nobody knows leaves it open.
+            all = if held == Some(false) || all == Some(false) { Some(false) } else { all.and(held) };
+            let mut run = run(&Activity { at, until: at, ..probe.clone() }, finished.start);
+            run["tolerance_met"] = json!(held);
+            if let Some(met) = met {
+                run["output"] = json!(met.what);
+            }
+            probes.push(run);
+        }
+        (all, json!({"steady_state_met": all, "probes": probes}))
+    }
+}
+
+fn run(activity: &Activity, start: Instant) -> Value {
+    json!({
+        "activity": activity.json,
+        "output": activity.refused.as_ref().map(|why| format!("not simulated: {why}")),
+        "start": date(start + activity.at),
+        "status": if activity.refused.is_some() { "skipped" } else { "succeeded" },
+        "end": date(start + activity.until),
+        "duration": seconds(activity.until - activity.at),
+    })
+}
+
+/// When the last activity was over.
+fn runs_end(outline: &Outline, start: Instant) -> Instant {
+    let last = outline.rollbacks.iter().map(|activity| activity.until).max();
+    start + last.unwrap_or_default().max(outline.end)
+}
+
+fn seconds(span: Span) -> f64 {
+    span.as_ns() as f64 / 1e9
+}
+
+/// A virtual moment as a date.
+fn date(at: Instant) -> String {
+    let ns = i64::try_from((at - Instant::ZERO).as_ns()).unwrap_or(i64::MAX);
+    DateTime::<Utc>::from_timestamp_nanos(ns).to_rfc3339()
+}
+
+#[test]
+fn moments_are_dates() {
+    assert_eq!(date(Instant::ZERO + Span::from_ms(90_061_500)), "1970-01-02T01:01:01.500+00:00");
+}

@@ -1,0 +1,229 @@
+//! `sim replay`.
+
+use std::cell::RefCell;
+use std::convert::Infallible;
+use std::io::{self, Write};
+use std::ops::ControlFlow;
+use std::path::PathBuf;
+
+use clap::Args;
+use faultline_campaigns::fuzz::case::Guarded;
+use faultline_record::player::{self, Divergence, Verdict};
+use faultline_record::record::{Checkpoint, Outcome, Record};
+use faultline_record::subject::Subject;
+use faultline_report::report::board::moment;
+use faultline_report::report::command::{command, quoted};
+use faultline_report::report::outcome::{Report, Reporter};
+use faultline_report::report::{text, verdict, violations};
+use faultline_run::run::{Finished, Run};
+use faultline_scenario::schedule::Schedule;
+use faultline_scenario::{Scenario, Seeds};
+use faultline_types::time::Instant;
+use serde_json::json;
+
+use super::args::Format;
+use super::{Exit, Failure, doctor, input, output, travel};
+
+/// `sim replay`.
+#[derive(Debug, Args)]
+pub struct ReplayArgs {
+    /// A file written by `--record`, or by a run that broke a law.
+    pub file: PathBuf,
+    /// Output format.
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    pub format: Format,
+    /// Jump to this moment and print the state and what comes next; may be given several times. Times count from the end of
+    /// the start-up, as everywhere: `95.5s`, `2m`, `-3s`.
+    #[arg(long, value_name = "TIME", allow_hyphen_values = true, conflicts_with_all = ["until", "step"])]
+    pub at: Vec<String>,
+    /// Tell the story up to this moment, and print the state there.
+    #[arg(long, value_name = "TIME", allow_hyphen_values = true, conflicts_with = "step")]
+    pub until: Option<String>,
+    /// Step through the run, forwards and backwards, by commands from standard input.
+    #[arg(long)]
+    pub step: bool,
+}
+
+/// Repeats a recorded run and verifies it.
+///
+/// # Errors
+/// The file cannot be read, or the output cannot be written.
+pub(super) fn replay(args: &ReplayArgs) -> Result<Exit, Failure> {
+    let record = input::record(&args.file)?;
+    let mut out = io::BufWriter::new(output::report(args.format));
+    if args.format == Format::Json && (args.step || args.until.is_some() || !args.at.is_empty()) {
+        let what = "--format json: --at, --until and --step print text only";
+        return Err(Failure::Input(what.to_owned()));
+    }
+    if args.step {
+        return travel::step(&record, &mut out);
+    }
+    if let Some(until) = &args.until {
+        return travel::until(&record, until, &mut out);
+    }
+    if !args.at.is_empty() {
+        return travel::at(&record, &args.at, &mut out);
+    }
+    let subject = Guarded(Reporting::default());
+    let Ok(verdict) = player::replay(&record, &subject);
+    match args.format {
+        Format::Text => {
+            // A run that diverged is not the recorded one, and one that panicked has no report.
+            let report = subject.0.0.into_inner().filter(|_| matches!(verdict, Verdict::Same { .. }));
+            if let Some((finished, report)) = &report {
+                writeln!(out, "{}", verdict::text(&report.answer, &finished.judgement, false))?;
+            }
+            write!(out, "{}", words(&args.file.display().to_string(), &record, &verdict))?;
+            if let Some((finished, report)) = &report {
+                write!(out, "{}", text::timeline(&report.timeline, finished.start))?;
+            }
+        }
+        Format::Json => writeln!(out, "{}", line(&record, &verdict))?,
+    }
+    Ok(match verdict {
+        Verdict::Same { outcome, .. } if outcome.violation.is_none() => Exit::Clean,
+        Verdict::Same { .. } => Exit::Broken,
+        Verdict::Diverged(_) => Exit::Internal,
+    })
+}
+
+/// The simulator, keeping the report of its last run.
+#[derive(Default)]
+struct Reporting(RefCell<Option<(Finished, Report)>>);
+
+impl Subject for Reporting {
+    type Error = Infallible;
+
+    fn run(
+        &self,
+        scenario: &Scenario,
+        seeds: Seeds,
+        schedule: &Schedule,
+        on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
+    ) -> Result<Outcome, Infallible> {
+        let mut reporter = Reporter::new(scenario);
+        let finished = Run::new(scenario.clone(), seeds, schedule).finish(&mut reporter, on_checkpoint);
+        let (outcome, report) = (finished.outcome.clone(), reporter.finish(&finished));
+        self.0.replace(Some((finished, report)));
+        Ok(outcome)
+    }
+}
+
+fn words(file: &str, record: &Record, verdict: &Verdict) -> String {
+    let mut out = text::header(&record.scenario, record.seeds, &record.schedule);
+    out.push_str(&format!("recorded   by {}\n", record.build));
+    match verdict {
+        Verdict::Same { checkpoints, outcome } => {
+            out.push_str(&format!(
+                "\nthe same run: {checkpoints} checkpoints and fingerprint {:016x} over {} events agree\n{}\n",
+                outcome.fingerprint,
+                outcome.events,
+                ending(record, outcome)
+            ));
+            if let Some(broken) = &outcome.violation {
+                let at = moment(broken.at, Instant::ZERO + record.scenario.phases.warm_up);
+                out.push_str(&format!("the state then  {}\n", command(["replay", file, "--at", &at])));
+                out.push_str(&format!("every event     {}\n", command(["replay", file, "--step"])));
+                out.push_str(&format!("how likely      {}\n", command(["odds", file])));
+            }
+            if law(outcome) != law(&record.outcome) {
+                out.push_str(&format!(
+                    "The invariants have changed; the record says: {}\n",
+                    ending(record, &record.outcome)
+                ));
+            }
+        }
+        Verdict::Diverged(divergence) => out.push_str(&difference(file, record, divergence)),
+    }
+    out
+}
+
+fn law(outcome: &Outcome) -> Option<&str> {
+    outcome.violation.as_ref().map(|broken| broken.law.as_str())
+}
+
+/// What a run came to.
+fn ending(record: &Record, outcome: &Outcome) -> String {
+    match &outcome.violation {
+        Some(broken) => {
+            violations::violated(&broken.law, broken.at, Instant::ZERO + record.scenario.phases.warm_up, &broken.what)
+        }
+        None => "no invariant or expectation failed".to_owned(),
+    }
+}
+
+fn difference(file: &str, record: &Record, divergence: &Divergence) -> String {
+    let show = |checkpoint: &Option<Checkpoint>| {
+        checkpoint.map_or_else(
+            || "the run was over".to_owned(),
+            |c| format!("{} events, fingerprint {:016x}, at {}", c.events, c.fingerprint, c.at),
+        )
+    };
+    let mut out = format!(
+        "then       {}\nnow        {}\n\nDIVERGED after {} ({} events agree)\n  recorded  {}\n  now       {}\n",
+        ending(record, &record.outcome),
+        ending(record, &divergence.outcome),
+        divergence.agreed_until,
+        divergence.agreed_events,
+        show(&divergence.recorded),
+        show(&divergence.found)
+    );
+    let build = faultline_report::build_identity();
+    if record.build != build {
+        out.push_str(&format!(
+            "The models have changed: the record was made by {}, and this is {build}. The scenario is the same, the run is \
+             today's.\n",
+            record.build
+        ));
+        if let Some(commit) = commit(&record.build) {
+            let replay = quoted(["replay", file]);
+            out.push_str(&format!(
+                "To see the recorded run, check out {commit} and run: cargo run --release -p sim -- {replay}\n"
+            ));
+        }
+        return out;
+    }
+    // The record has no events to compare with, but a run that does not repeat itself can be caught in the act.
+    let make = || Run::new(record.scenario.clone(), record.seeds, &record.schedule);
+    let parted = divergence.found.or(divergence.recorded).map_or(Instant::MAX, |checkpoint| checkpoint.at);
+    let (same, words) = doctor::examine(&make, parted);
+    if same {
+        out.push_str(
+            "The build calls itself the same, and two runs of it agree with each other up to there, event by event: the \
+             record was made from other sources of the same version.\n",
+        );
+    } else {
+        out.push_str(&words);
+    }
+    out
+}
+
+/// The commit in the name of a build, such as `faultline 0.1.0 (35fe9e5)`.
+fn commit(build: &str) -> Option<&str> {
+    let (_, named) = build.split_once('(')?;
+    let commit = named.split([',', ')']).next()?;
+    (commit.len() >= 7 && commit.chars().all(|c| c.is_ascii_hexdigit())).then_some(commit)
+}
+
+fn line(record: &Record, verdict: &Verdict) -> serde_json::Value {
+    match verdict {
+        Verdict::Same { checkpoints, outcome } => json!({
+            "type": "replay",
+            "same": true,
+            "checkpoints": checkpoints,
+            "fingerprint": format!("{:016x}", outcome.fingerprint),
+            "violation": law(outcome),
+            "recorded_by": record.build,
+            "recorded_violation": law(&record.outcome),
+        }),
+        Verdict::Diverged(divergence) => json!({
+            "type": "replay",
+            "same": false,
+            "agreed_until_ns": divergence.agreed_until,
+            "agreed_events": divergence.agreed_events,
+            "violation": law(&divergence.outcome),
+            "recorded_by": record.build,
+            "recorded_violation": law(&record.outcome),
+        }),
+    }
+}

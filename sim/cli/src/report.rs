@@ -1,0 +1,157 @@
+//! `sim report`.
+
+use std::io::Write;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use clap::{Args, ValueEnum};
+use faultline_analysis::story::names::Names;
+use faultline_engine::kernel::Observer;
+use faultline_report::page::export::{self, OpenMetrics};
+use faultline_report::page::{self, Collector, Command};
+use faultline_report::report::command::command;
+use faultline_scenario::Seeds;
+use faultline_types::observation::Observed;
+
+use super::changes::Changes;
+use super::cluster::ClusterArgs;
+use super::cut::CutArgs;
+use super::plan::{self, Plan};
+use super::repeat::Again;
+use super::{Exit, Failure, defects, input, output, tell};
+
+const DEFAULT_SCENARIO: &str = "stretch-cluster";
+
+/// `sim report`.
+#[derive(Debug, Args)]
+pub struct ReportArgs {
+    /// Built-in scenario, scenario file or replay file.
+    pub run: Option<String>,
+    /// Cluster configuration files, instead of a scenario.
+    #[command(flatten)]
+    pub cluster: ClusterArgs,
+    /// Seed, as for `sim run`.
+    #[arg(long)]
+    pub seed: Option<u64>,
+    /// Separate seed for the warm-up.
+    #[arg(long, value_name = "SEED")]
+    pub start_up_seed: Option<u64>,
+    /// Continue after a violation, to see its consequences.
+    #[arg(long)]
+    pub keep_going: bool,
+    /// Output format.
+    #[arg(long = "as", value_enum, default_value_t = Kind::Page, value_name = "KIND")]
+    pub kind: Kind,
+    /// Output file. Default: scenario and seed, such as `hw-truncation-1.html`.
+    #[arg(long, short, visible_alias = "output", value_name = "FILE")]
+    pub out: Option<PathBuf>,
+    /// Exit with status 0 once the file is written, even if the run fails.
+    #[arg(long)]
+    pub exit_zero: bool,
+    /// Network partition that replaces the scenario's faults.
+    #[command(flatten)]
+    pub cut: CutArgs,
+    /// Changes to the scenario.
+    #[command(flatten)]
+    pub changes: Changes,
+}
+
+/// Output format of `sim report`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum Kind {
+    /// Self-contained HTML report.
+    Page,
+    /// Trace for https://ui.perfetto.dev.
+    Trace,
+    /// Data of all charts, one row per sample.
+    Csv,
+    /// Broker, controller and producer metrics for Prometheus.
+    Openmetrics,
+}
+
+impl Kind {
+    fn extension(self) -> &'static str {
+        match self {
+            Self::Page => "html",
+            Self::Trace => "json",
+            Self::Csv => "csv",
+            Self::Openmetrics => "txt",
+        }
+    }
+}
+
+/// Runs the scenario and writes its report.
+///
+/// # Errors
+/// The input is bad, or the page cannot be written.
+pub(super) fn report(args: &ReportArgs) -> Result<Exit, Failure> {
+    let (plan, commands) = match args.run.as_deref().filter(|named| plan::is_replay(named)) {
+        Some(file) => recorded(args, Path::new(file))?,
+        None => planned(args)?,
+    };
+    let begin = || if args.keep_going { plan.begin().beyond_violations() } else { plan.begin() };
+    let run = begin();
+    let mut collector = Collector::new(&plan.scenario, run.deployment(), plan.seeds).with_schedule(&plan.schedule);
+    let names = run.deployment().processes.iter().map(|process| process.name.clone());
+    let mut metrics = OpenMetrics::new(Names::new(names));
+    let (finished, _) = tell::finish(run, &mut |seen: &Observed| {
+        collector.observe(seen);
+        metrics.observe(seen);
+    });
+    let page = page::Page { commands, ..collector.finish(&finished) };
+    let page = match args.kind {
+        Kind::Page => page::look_into(page, &plan, begin()),
+        Kind::Trace | Kind::Csv | Kind::Openmetrics => page,
+    };
+    let own = || PathBuf::from(format!("{}-{}.{}", plan.scenario.name, plan.seeds.faults, args.kind.extension()));
+    let text = match args.kind {
+        Kind::Page => page::html(&page),
+        Kind::Trace => export::trace(&page),
+        Kind::Csv => export::csv(&page),
+        Kind::Openmetrics => metrics.text(),
+    };
+    let path = args.out.clone().unwrap_or_else(own);
+    faultline_record::file::write_whole(&path, text.as_bytes())
+        .map_err(|error| Failure::Input(format!("the report was not saved: {error}")))?;
+    let first = page.verdict.lines().next().unwrap_or_default();
+    writeln!(output::stdout(), "{first}\nWrote {}", path.display())?;
+    Ok(if page.clean || args.exit_zero { Exit::Clean } else { Exit::Broken })
+}
+
+/// Loads the run of a replay file, which no flag may change.
+fn recorded(args: &ReportArgs, path: &Path) -> Result<(Plan, Vec<Command>), Failure> {
+    let is_changed = args.seed.or(args.start_up_seed).is_some() || args.changes.is_any() || args.cut.cut.is_some();
+    if is_changed || args.cluster.is_given() {
+        let what = "a replay file fixes its seed, faults and settings; pass a scenario to change them";
+        return Err(Failure::Input(format!("{}: {what}", path.display())));
+    }
+    let record = input::record(path)?;
+    let file = path.to_string_lossy();
+    let commands = vec![
+        Command { what: "Replay the run", text: command(["replay", &file]) },
+        Command { what: "Shrink it to a minimal failure", text: command(["shrink", &file]) },
+    ];
+    let plan = Plan { scenario: Arc::new(record.scenario), seeds: record.seeds, schedule: record.schedule };
+    Ok((plan, commands))
+}
+
+fn planned(args: &ReportArgs) -> Result<(Plan, Vec<Command>), Failure> {
+    let mut chosen = args.cluster.choose_with_wan(args.run.as_deref(), DEFAULT_SCENARIO, args.cut.cut.is_some())?;
+    let mut scenario = args.cut.apply(chosen.scenario, &mut chosen.remarks)?;
+    chosen.remarks.iter().for_each(output::say);
+    plan::change(&mut scenario, &args.changes)?;
+    plan::check_memory(&scenario, 1, 1)?;
+    let faults = args.seed.unwrap_or_else(|| defects::first_seed(&scenario));
+    let seeds = Seeds { start_up: args.start_up_seed.unwrap_or(faults), faults };
+    let plan = Plan::new(scenario, seeds);
+    let again = Again::run(&chosen.words);
+    let commands = vec![
+        Command { what: "Print the report as text", text: again.with(&seeds.flags()) },
+        Command {
+            what: "Save the run as a replay file",
+            text: again.with(&format!("{} --record run.flt", seeds.flags())),
+        },
+        Command { what: "Shrink the replay file, if the run fails", text: command(["shrink", "run.flt"]) },
+    ];
+    Ok((plan, commands))
+}

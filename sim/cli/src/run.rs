@@ -1,0 +1,59 @@
+//! `sim run`.
+
+use std::io::{self, Write};
+
+use faultline_report::report::parts::Parts;
+
+use super::args::{Format, RunArgs};
+use super::journal::Journal;
+use super::plan::{self, Plan};
+use super::repeat::Again;
+use super::tell::{self, Ended};
+use super::{Exit, Failure, advice, doctor, output};
+
+const DEFAULT_SCENARIO: &str = "stretch-cluster";
+
+/// Runs a scenario once and tells what happened.
+///
+/// # Errors
+/// The input is bad, or the output cannot be written.
+pub(super) fn run(args: &RunArgs) -> Result<Exit, Failure> {
+    let mut out = io::BufWriter::new(output::report(args.flags.output.format));
+    let chosen =
+        args.cluster.choose_with_wan(args.scenario.as_deref(), DEFAULT_SCENARIO, args.flags.cut.cut.is_some())?;
+    let mut chosen = chosen.with_details(args.flags.output.laws);
+    let journal = args.flags.journal.as_deref();
+    let journal = journal.map(|path| Journal::new(path, &chosen, &args.cluster.onto.given())).transpose()?;
+    let mut scenario = args.flags.cut.apply(chosen.scenario.clone(), &mut chosen.remarks)?;
+    let mut notes = Vec::new();
+    match args.flags.output.format {
+        _ if args.flags.output.quiet => {}
+        Format::Text => chosen.tell(&mut notes)?,
+        Format::Json => chosen.remarks.iter().for_each(output::say),
+    }
+    plan::change(&mut scenario, &args.flags.changes)?;
+    plan::check_memory(&scenario, 1, 1)?;
+    if args.flags.output.format == Format::Text && !args.flags.output.quiet {
+        advice::tell(&scenario, &chosen.remarks, &mut notes)?;
+    }
+    let seeds = args.flags.seeds(&scenario);
+    let plan = Plan::new(scenario, seeds);
+    if args.flags.check_determinism {
+        out.write_all(&notes)?;
+        return doctor::check(&plan, &args.flags, &mut out);
+    }
+    let Ended { exit, finished, answer } = match args.flags.output.format {
+        Format::Text => {
+            tell::people(&plan, &Again::run(&chosen.words), &String::from_utf8_lossy(&notes), &args.flags, &mut out)?
+        }
+        Format::Json => tell::programs(&plan, &args.flags, out)?,
+    };
+    let journal = journal.map_or(Ok(()), |journal| journal.write(&finished));
+    let result = args.flags.result.as_deref().map_or(Ok(()), |path| {
+        let parts = Parts::of(&plan, &finished, &answer, &advice::warnings(&plan.scenario));
+        let is_json = path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("json"));
+        let text = if is_json { format!("{:#}\n", parts.json()) } else { parts.text() };
+        faultline_record::file::write_whole(path, text.as_bytes()).map_err(|error| Failure::Input(error.to_string()))
+    });
+    Ok(exit.despite([journal, result].into_iter().filter_map(Result::err)))
+}

@@ -1,0 +1,104 @@
+//! `sim scenarios`.
+
+use std::io::Write;
+use std::path::PathBuf;
+
+use clap::{Args, Subcommand};
+use faultline_report::report::text;
+
+use super::args::Format;
+use super::cluster::ClusterArgs;
+use super::import::{self, ImportArgs};
+use super::set::SetArgs;
+use super::{Exit, Failure, input, output};
+
+/// What to do with scenarios.
+#[derive(Debug, Subcommand)]
+pub enum ScenariosCommand {
+    /// Names and what each is for.
+    List,
+    /// Print one as a file, to be changed and run.
+    Show {
+        /// Its name.
+        name: String,
+        /// Settings to override.
+        #[command(flatten)]
+        set: SetArgs,
+    },
+    /// List the keys of `--set` and `--vary`, with their effective values in a scenario or in your own cluster.
+    Settings(Box<SettingsArgs>),
+    /// Print the JSON Schema of scenario files, with which editors complete and check them.
+    Schema,
+    /// The same as `sim import`.
+    Import(Box<ImportArgs>),
+    /// Check scenario files. Of a single one, print what it means.
+    Check {
+        /// The files.
+        #[arg(required = true, value_name = "FILE")]
+        files: Vec<PathBuf>,
+    },
+}
+
+/// Arguments of `sim scenarios settings`.
+#[derive(Debug, Args)]
+pub struct SettingsArgs {
+    /// A built-in scenario or a scenario file. Default: `stretch-cluster`.
+    pub scenario: Option<String>,
+    /// Or an operator's own files.
+    #[command(flatten)]
+    pub cluster: ClusterArgs,
+}
+
+/// Lists, prints or checks scenarios.
+///
+/// # Errors
+/// There is no such scenario, the file is bad, or the output cannot be written.
+pub(super) fn scenarios(command: &ScenariosCommand) -> Result<Exit, Failure> {
+    let mut out = output::stdout();
+    match command {
+        ScenariosCommand::List => {
+            let entries = || faultline_scenario::library::list().iter().chain(faultline_scenario::library::defects());
+            let mut out = output::report(Format::Text);
+            let width = entries().map(|entry| entry.name.len()).max().unwrap_or(0);
+            for entry in entries() {
+                let scenario = entry.scenario().map_err(|errors| input::list(&errors))?;
+                writeln!(out, "{:<width$}  {}", scenario.name, first_sentence(&scenario.description))?;
+            }
+        }
+        ScenariosCommand::Show { name, set } => write!(out, "{}", set.apply(input::scenario(name)?)?.to_yaml())?,
+        ScenariosCommand::Settings(args) => {
+            let chosen = args.cluster.choose(args.scenario.as_deref(), "stretch-cluster")?;
+            chosen.remarks.iter().for_each(output::say);
+            chosen.scenario.setting_values().iter().try_for_each(|(key, value)| writeln!(out, "{key}={value}"))?;
+        }
+        ScenariosCommand::Schema => writeln!(out, "{:#}", faultline_scenario::schema::schema())?,
+        ScenariosCommand::Import(args) => return import::import(args),
+        ScenariosCommand::Check { files } => return check(files, &mut out),
+    }
+    Ok(Exit::Clean)
+}
+
+/// Checks all files, whatever is wrong with the first ones.
+fn check(files: &[PathBuf], out: &mut impl Write) -> Result<Exit, Failure> {
+    let mut wrong = Vec::new();
+    for file in files {
+        match input::scenario_file(file) {
+            Ok(scenario) => {
+                if files.len() == 1 {
+                    let schedule = faultline_scenario::schedule::Schedule::draw(&scenario, 0);
+                    write!(out, "{}", text::header(&scenario, 0.into(), &schedule))?;
+                }
+                writeln!(out, "{}: a valid scenario", file.display())?;
+            }
+            Err(Failure::Input(errors)) => wrong.push(errors),
+            Err(other) => return Err(other),
+        }
+    }
+    if wrong.is_empty() { Ok(Exit::Clean) } else { Err(input::list(&wrong)) }
+}
+
+/// Up to the first full stop that ends a sentence, in one line.
+fn first_sentence(text: &str) -> String {
+    let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    line.find(". ").map_or(line.as_str(), |end| &line[..=end]).to_owned()
+}

@@ -1,0 +1,215 @@
+//! `--set KEY=VALUE`: overrides a setting of whatever scenario or cluster a command runs.
+//!
+//! Commands that accept `--cluster` get the flag from [`ClusterArgs`], where it also sets the variables of an imported
+//! experiment. The others flatten [`SetArgs`].
+
+use clap::Args;
+use faultline_scenario::Scenario;
+use faultline_scenario::settings::{self, Difference};
+use faultline_scenario::units::show_span;
+
+use super::cluster::{Chosen, ClusterArgs};
+use super::{Failure, experiment, input, output};
+
+/// Section of `--help` for flags that change the scenario.
+pub(super) const HEADING: &str = "Changes to the scenario";
+
+/// A key with its value.
+type Pair = (String, String);
+
+/// `--set` for commands that take a scenario but no cluster files.
+#[derive(Clone, Debug, Default, Args)]
+pub struct SetArgs {
+    /// Override a setting, such as `--set min.insync.replicas=2` or `--set acks=1`. Repeatable; `sim scenarios settings` lists
+    /// the keys.
+    #[arg(long, value_name = "KEY=VALUE", value_parser = pair, help_heading = HEADING)]
+    pub set: Vec<(String, String)>,
+}
+
+/// Parses `KEY=VALUE`. An empty value unsets an option.
+pub(super) fn pair(text: &str) -> Result<Pair, String> {
+    let parts = text.split_once('=').filter(|(key, _)| !key.trim().is_empty());
+    let (key, value) = parts.ok_or("expected KEY=VALUE, such as min.insync.replicas=2")?;
+    Ok((key.to_owned(), value.to_owned()))
+}
+
+impl SetArgs {
+    /// Applies the settings, and reports on standard error what they changed.
+    ///
+    /// # Errors
+    /// A key or value is invalid for this scenario.
+    pub(super) fn apply(&self, scenario: Scenario) -> Result<Scenario, Failure> {
+        if self.set.is_empty() {
+            return Ok(scenario);
+        }
+        let changed = with_settings(&scenario, "--set", &self.set)?;
+        output::say(describe(&scenario, &changed));
+        Ok(changed)
+    }
+
+    /// Refuses settings for the replay file `name`.
+    ///
+    /// # Errors
+    /// There are any.
+    pub(super) fn refuse_for_replay(&self, name: impl std::fmt::Display) -> Result<(), Failure> {
+        if self.set.is_empty() {
+            return Ok(());
+        }
+        Err(Failure::Input(format!("{name}: a replay file is one recorded run; --set needs a scenario")))
+    }
+
+    /// Returns the flags as typed, for follow-up commands.
+    pub(super) fn words(&self) -> Vec<String> {
+        self.set.iter().flat_map(|(key, value)| ["--set".to_owned(), format!("{key}={value}")]).collect()
+    }
+}
+
+/// Applies `pairs`, naming `flag` in an error.
+///
+/// # Errors
+/// A key or value is invalid for this scenario.
+pub(super) fn with_settings(scenario: &Scenario, flag: &str, pairs: &[Pair]) -> Result<Scenario, Failure> {
+    scenario.with_settings(pairs).map_err(|why| Failure::Input(format!("{flag} {why}")))
+}
+
+/// Describes the effect of overrides in one line, including the values that changed as a consequence.
+fn describe(before: &Scenario, after: &Scenario) -> String {
+    let differences = settings::differences(&[before, after]);
+    let change = |Difference { key, values }: &Difference| {
+        let [was, is] = [0, 1].map(|index| values[index].as_deref().unwrap_or("unset"));
+        format!("{key}={is} (was {was})")
+    };
+    // The version implies them, and the list is long.
+    let changes: Vec<String> = differences.iter().filter(|it| !it.key.ends_with("known.bugs")).map(change).collect();
+    match changes.is_empty() {
+        true => "changed: nothing, the scenario already has these values".to_owned(),
+        false => format!("changed: {}", changes.join("; ")),
+    }
+}
+
+impl ClusterArgs {
+    /// Returns whether files of an own cluster were named.
+    pub(super) fn has_files(&self) -> bool {
+        !self.cluster.is_empty() || !self.server_properties.is_empty() || self.mm2_properties.is_some()
+    }
+
+    /// Returns the scenario to run, with `--set` and the other overrides applied: `named` or else `default`; with an
+    /// operator's files their cluster, under the faults of `named` if that is given.
+    ///
+    /// # Errors
+    /// There is no such scenario, a file cannot be read, or an override is invalid.
+    pub(super) fn choose(&self, named: Option<&str>, default: &str) -> Result<Chosen, Failure> {
+        let is_experiment = named.map(experiment::File::find).transpose()?.flatten().is_some();
+        let (mut rest, flags) = (self.without_flags(), self.flags());
+        let set = SetArgs { set: if is_experiment { Vec::new() } else { std::mem::take(&mut rest.onto.set) } };
+        let mut chosen = rest.choose_as_written(named, default)?;
+        chosen.words.extend(flags.iter().flat_map(|(flag, (_, value))| [(*flag).to_owned(), value.clone()]));
+        chosen.words.extend(set.words());
+        let before = chosen.scenario.clone();
+        let source = named.unwrap_or(default);
+        let has_source =
+            !is_experiment && !self.has_files() && before.others.is_empty() && source != input::STANDARD_INPUT;
+        // Unlike `--set kafka.version`, the flag also brings the release's defaults, which takes the scenario's source text.
+        if let Some(release) = self.kafka_version.filter(|_| has_source && before.cluster.has_kafka()) {
+            let scenario = input::scenario_in_release(source, &before.name, &release.to_string())
+                .map_err(|why| Failure::Input(format!("--kafka-version {release}: {why}")))?;
+            chosen.scenario = Scenario { description: before.description.clone(), ..scenario };
+        }
+        chosen.scenario = self.apply_overrides(&before, chosen.scenario, &flags, is_experiment, &mut chosen.remarks)?;
+        Ok(chosen)
+    }
+
+    /// Applies `--set` to an imported scenario, and adds what changed to `remarks`.
+    ///
+    /// # Errors
+    /// A key or value is invalid for this scenario.
+    pub(super) fn apply_set(
+        &self,
+        scenario: Scenario,
+        is_experiment: bool,
+        remarks: &mut Vec<String>,
+    ) -> Result<Scenario, Failure> {
+        self.apply_overrides(&scenario.clone(), scenario, &[], is_experiment, remarks)
+    }
+
+    /// Applies the overrides to a command's own default scenario, and reports on standard error what they changed.
+    ///
+    /// # Errors
+    /// An override is invalid, or a flag needs cluster files.
+    pub(super) fn apply_to_default(&self, scenario: Scenario) -> Result<Scenario, Failure> {
+        let mut rest = self.without_flags();
+        rest.onto.set.clear();
+        if rest.is_given() {
+            // Explains which flag needs files.
+            rest.choose_as_written(None, &scenario.name)?;
+        }
+        let mut remarks = Vec::new();
+        let changed = self.apply_overrides(&scenario.clone(), scenario, &self.flags(), false, &mut remarks)?;
+        remarks.iter().for_each(output::say);
+        Ok(changed)
+    }
+
+    fn apply_overrides(
+        &self,
+        before: &Scenario,
+        scenario: Scenario,
+        flags: &[(&str, Pair)],
+        is_experiment: bool,
+        remarks: &mut Vec<String>,
+    ) -> Result<Scenario, Failure> {
+        let mut pairs: Vec<Pair> = flags.iter().map(|(_, pair)| pair.clone()).collect();
+        for (key, value) in &self.onto.set {
+            // An experiment may well have a variable named `rate` or `retries`.
+            match (is_experiment, scenario.is_setting(key)) {
+                (true, false) => {}
+                (true, true) if !key.contains('.') => remarks.push(format!(
+                    "--set {key} sets a variable of the experiment; to change the setting, use a key with a dot, such as \
+                     `producer.acks` or `workload.topics`"
+                )),
+                _ => pairs.push((key.clone(), value.clone())),
+            }
+        }
+        if pairs.is_empty() {
+            return Ok(scenario);
+        }
+        let flag = match flags {
+            [(flag, _)] if pairs.len() == 1 => format!("{flag}:"),
+            _ => "--set".to_owned(),
+        };
+        let changed = with_settings(&scenario, &flag, &pairs)?;
+        remarks.push(describe(before, &changed));
+        Ok(changed)
+    }
+
+    /// Returns these arguments without those that [`Self::flags`] returns.
+    fn without_flags(&self) -> Self {
+        if self.has_files() {
+            return self.clone();
+        }
+        Self {
+            kafka_version: None,
+            zookeeper_version: None,
+            replication_factor: None,
+            wan: None,
+            broker_start_up: None,
+            ..self.clone()
+        }
+    }
+
+    /// Returns the flags that act as settings on a scenario. With cluster files, the importer takes them instead.
+    fn flags(&self) -> Vec<(&'static str, Pair)> {
+        let flags = [
+            ("--kafka-version", "kafka.version", self.kafka_version.map(|version| version.to_string())),
+            ("--zookeeper-version", "zookeeper.version", self.zookeeper_version.map(|version| version.to_string())),
+            ("--replication-factor", "replication.factor", self.replication_factor.map(|factor| factor.to_string())),
+            ("--wan", "wan", self.wan.map(show_span)),
+            (
+                "--broker-start-up",
+                "supervisor.broker_start_up",
+                self.broker_start_up.map(|(low, high)| format!("{}..{}", show_span(low), show_span(high))),
+            ),
+        ];
+        let given = flags.into_iter().filter_map(|(flag, key, value)| Some((flag, (key.to_owned(), value?))));
+        given.filter(|_| !self.has_files()).collect()
+    }
+}

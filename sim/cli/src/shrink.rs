@@ -1,0 +1,472 @@
+//! `sim shrink`.
+
+use std::fmt::Write as _;
+use std::io::{self, IsTerminal, Write};
+use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::Ordering;
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use clap::Args;
+use clap::builder::ArgPredicate;
+use faultline_analysis::impact::Cause;
+use faultline_analysis::story::{about, many};
+use faultline_campaigns::fuzz::case::Guarded;
+use faultline_campaigns::same_cause::SameCause;
+use faultline_record::file::{FileError, write_whole};
+use faultline_record::record::{BrokenLaw, Record};
+use faultline_record::shrink::{Budget, Case, Shrunk, Size, Target, Watcher};
+use faultline_record::subject::Subject;
+use faultline_report::report::command::{command, quoted};
+use faultline_report::report::text::{self, moment};
+use faultline_report::report::violations::{known_defect, violated};
+use faultline_run::guard::PANIC;
+use faultline_run::run::Simulator;
+use faultline_scenario::schedule::Schedule;
+use faultline_scenario::units::show_span;
+use faultline_scenario::{Scenario, Seeds};
+use faultline_types::time::Instant;
+use indicatif::{ProgressBar, ProgressStyle};
+use serde_json::json;
+
+use super::args::Format;
+use super::changes::{Changes, length};
+use super::plan::{self, Plan};
+use super::stopwatch::Stopwatch;
+use super::{Exit, Failure, campaign, input, output};
+
+/// `sim shrink`.
+#[derive(Debug, Args)]
+pub struct ShrinkArgs {
+    /// A replay file of a failing run.
+    #[arg(required_unless_present = "scenario", conflicts_with = "scenario")]
+    pub file: Option<PathBuf>,
+    /// Instead of a file: a built-in scenario or a scenario file, with `--seed`.
+    #[arg(long, value_name = "NAME|FILE", requires = "seed")]
+    pub scenario: Option<String>,
+    /// The seed of the scenario.
+    #[arg(long, requires = "scenario")]
+    pub seed: Option<u64>,
+    /// The seed of the start-up, if it is another one.
+    #[arg(long, requires = "scenario")]
+    pub start_up_seed: Option<u64>,
+    /// What is wrong has to stay the same too, numbers aside, not only the law.
+    #[arg(long)]
+    pub same_signature: bool,
+    /// Accept any cause for a failed expectation on loss or outage, and lower the replication factor, min ISR and `acks` too.
+    #[arg(long)]
+    pub any_cause: bool,
+    /// Where to write the replay file; the scenario file goes beside it as `*.yaml`. Default: `*.min.flt` beside the file given.
+    #[arg(long, short, visible_alias = "output", value_name = "FILE")]
+    pub out: Option<PathBuf>,
+    /// How long it may take. If that cuts it off, the result depends on the machine, and the output says so.
+    #[arg(long, value_name = "SPAN", default_value = "60s", default_value_if("runs", ArgPredicate::IsPresent, None))]
+    pub budget: Option<String>,
+    /// How many runs it may take; the result is then the same everywhere. Unless `--budget` is given too, time is no bound.
+    #[arg(long, value_name = "N")]
+    pub runs: Option<u64>,
+    /// Runs at a time; 0 is one per core. The result does not depend on it.
+    #[arg(long, default_value_t = 0)]
+    pub jobs: usize,
+    /// Output format.
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    pub format: Format,
+    /// Changes to the scenario.
+    #[command(flatten)]
+    pub changes: Changes,
+    /// Settings to override.
+    #[command(flatten)]
+    pub set: super::set::SetArgs,
+}
+
+/// What runs the candidates. A panic is an outcome like any other, and is shrunk like any other.
+const SUBJECT: Guarded<Simulator> = Guarded(Simulator);
+
+/// Shrinks a failing run and writes what it comes to.
+///
+/// # Errors
+/// The input is bad, or something cannot be written.
+pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
+    let began = Stopwatch::start();
+    let budget = budget(args)?;
+    let given = Given::read(args)?;
+    let out = given.out(args)?;
+    if !given.case.scenario.is_sound() {
+        let text = given.case.scenario.to_yaml();
+        let errors = Scenario::parse("its scenario", &text).err().unwrap_or_default();
+        let errors: Vec<String> = errors.iter().map(ToString::to_string).collect();
+        let what = format!("{}: no scenario file can say this: {}", given.what, errors.join("; "));
+        return Err(Failure::Input(what));
+    }
+    let Ok(outcome) =
+        SUBJECT.run(&given.case.scenario, given.case.seeds, &schedule(&given.case), &mut |_| ControlFlow::Continue(()));
+    let broken = outcome.violation;
+    let is_meant = |broken: &&BrokenLaw| given.law.as_ref().is_none_or(|law| broken.law == *law);
+    let Some(broken) = broken.as_ref().filter(is_meant) else {
+        output::say(given.complaint(broken.as_ref()));
+        return Ok(Exit::Broken);
+    };
+    let target = Target {
+        law: broken.law.clone(),
+        // Two panics have nothing in common but that.
+        signature: (args.same_signature || broken.law == PANIC).then(|| broken.signature()),
+        seeds: given.case.seeds,
+    };
+    let stop = campaign::interruptible()?;
+    let over = || stop.load(Ordering::Relaxed) || budget.is_some_and(|budget| began.elapsed() >= budget);
+    let limits = Budget { runs: args.runs, over: &over, jobs: campaign::threads(args.jobs) };
+    let case = &given.case;
+    let subject = Guarded(match args.any_cause {
+        true => SameCause::default(),
+        false => SameCause::of(&case.scenario, case.seeds, &schedule(case), broken),
+    });
+    let progress = Progress::new(&given.what, &when(broken, &case.scenario));
+    let shrunk = faultline_record::shrink::shrink(&given.case, &target, &subject, &limits, &progress);
+    progress.bar.finish_and_clear();
+    let is_interrupted = stop.load(Ordering::Relaxed);
+    let Ok(shrunk) = shrunk else {
+        if is_interrupted {
+            return Ok(Exit::Interrupted);
+        }
+        return Err(Failure::Input("the budget ended with the first run; give a longer one with --budget".to_owned()));
+    };
+    let files = write_files(&given, &shrunk, &out)?;
+    let cause = subject
+        .0
+        .cause()
+        .map(|_| SameCause::of(&shrunk.case.scenario, case.seeds, &schedule(&shrunk.case), &shrunk.broken));
+    let cause = cause.and_then(|subject| subject.cause().cloned());
+    let cause = cause.or_else(|| known_defect(&shrunk.broken.law, shrunk.broken.at, shrunk.case.scenario.defects()));
+    let told = Told { given: &given, shrunk: &shrunk, cause, files: &files, took: began.elapsed() };
+    let mut stdout = output::stdout();
+    match args.format {
+        Format::Text => write!(stdout, "{}", told.text())?,
+        Format::Json => writeln!(stdout, "{}", told.json())?,
+    }
+    Ok(if is_interrupted { Exit::Interrupted } else { Exit::Clean })
+}
+
+fn budget(args: &ShrinkArgs) -> Result<Option<Duration>, Failure> {
+    let Some(text) = &args.budget else { return Ok(None) };
+    let span = length(text).filter(|span| span.as_ns() > 0).ok_or_else(|| {
+        Failure::Input(format!("--budget {text}: expected a number above zero with a unit, such as 60s or 5m"))
+    })?;
+    Ok(Some(Duration::from_nanos(span.as_ns())))
+}
+
+/// What is to be shrunk.
+struct Given {
+    case: Case,
+    /// The law that the record says it broke.
+    law: Option<String>,
+    /// For people.
+    what: String,
+    /// Who recorded it.
+    build: Option<String>,
+    /// The file without its extension.
+    stem: PathBuf,
+}
+
+impl Given {
+    fn read(args: &ShrinkArgs) -> Result<Self, Failure> {
+        if let Some(name) = &args.scenario {
+            let mut scenario = args.set.apply(input::scenario(name)?)?;
+            plan::change(&mut scenario, &args.changes)?;
+            let seed = args.seed.unwrap_or_default();
+            let seeds = Seeds { start_up: args.start_up_seed.unwrap_or(seed), faults: seed };
+            let plan = Plan::new(scenario, seeds);
+            return Ok(Self {
+                what: format!("{} (seed {seeds})", plan.scenario.name),
+                stem: PathBuf::from(format!("{}-{}", plan.scenario.name, seeds.faults)),
+                case: Case::new(&plan.scenario, seeds, &plan.schedule),
+                law: None,
+                build: None,
+            });
+        }
+        let file = args.file.as_deref().ok_or_else(|| Failure::Input("no replay file is given".to_owned()))?;
+        args.set.refuse_for_replay(file.display())?;
+        if args.changes.is_any() {
+            let what = "--duration, --topics, --partitions, --rate change a scenario, not a record";
+            return Err(Failure::Input(format!("{}: {what}", file.display())));
+        }
+        let record = input::record(file)?;
+        Ok(Self {
+            case: Case::from(&record),
+            what: format!("{} (seed {})", record.scenario.name, record.seeds),
+            law: record.outcome.violation.as_ref().map(|broken| broken.law.clone()),
+            build: Some(record.build),
+            stem: file.with_extension(""),
+        })
+    }
+
+    /// Where the replay file goes.
+    fn out(&self, args: &ShrinkArgs) -> Result<PathBuf, Failure> {
+        let mut beside = self.stem.clone().into_os_string();
+        beside.push(".min.flt");
+        let out = args.out.clone().unwrap_or_else(|| PathBuf::from(beside));
+        if out.extension().is_some_and(|extension| extension == "yaml") {
+            let what = "expected the name of a replay file, such as small.flt; the scenario file goes beside it";
+            return Err(Failure::Input(format!("--out {}: {what}", out.display())));
+        }
+        if args.file.as_deref() == Some(&*out) {
+            return Err(Failure::Input(format!("--out {}: would overwrite the record itself", out.display())));
+        }
+        Ok(out)
+    }
+
+    fn complaint(&self, instead: Option<&BrokenLaw>) -> String {
+        let found = match instead {
+            Some(broken) => format!("it violates {}", when(broken, &self.case.scenario)),
+            None => "no invariant or expectation failed".to_owned(),
+        };
+        let mut text = match &self.law {
+            Some(law) => format!("{}: the record says that it violated {law}, but with this build {found}", self.what),
+            None => format!("{}: nothing to shrink: {found}", self.what),
+        };
+        let here = faultline_report::build_identity();
+        if let Some(build) = self.build.as_ref().filter(|build| **build != here) {
+            let _ = write!(text, " (recorded by {build}, this is {here})");
+        }
+        text
+    }
+}
+
+/// `R-ACK-RULE at +7.006 s`, on the clock of all other reports: from the end of the warm-up.
+fn when(violation: &BrokenLaw, scenario: &Scenario) -> String {
+    format!("{} at {}", faultline_invariants::Law::label_of(&violation.law), since_warm_up(violation, scenario))
+}
+
+fn since_warm_up(violation: &BrokenLaw, scenario: &Scenario) -> String {
+    format!("{} s", moment(violation.at, Instant::ZERO + scenario.phases.warm_up))
+}
+
+fn schedule(case: &Case) -> Schedule {
+    Schedule::new(case.scenario.faults.clone())
+}
+
+/// A bar on a terminal, lines elsewhere.
+struct Progress {
+    bar: ProgressBar,
+    is_terminal: bool,
+    pass: Mutex<String>,
+}
+
+impl Progress {
+    fn new(what: &str, violation: &str) -> Self {
+        let is_terminal = io::stderr().is_terminal();
+        let bar = if is_terminal { ProgressBar::new_spinner() } else { ProgressBar::hidden() };
+        if let Ok(style) = ProgressStyle::with_template("{spinner} {elapsed} {pos} runs ({per_sec}) {msg}") {
+            bar.set_style(style);
+        }
+        bar.enable_steady_tick(Duration::from_millis(100));
+        let progress = Self { bar, is_terminal, pass: Mutex::default() };
+        progress.line(&format!("shrinking  {what}: {violation}"));
+        progress
+    }
+
+    fn line(&self, line: &str) {
+        if self.is_terminal {
+            self.bar.println(line);
+        } else {
+            output::say(line);
+        }
+    }
+}
+
+impl Watcher for Progress {
+    fn ran(&self) {
+        self.bar.inc(1);
+    }
+
+    fn found(&self, pass: &str, size: &Size, runs: u64) {
+        let line = format!(
+            "{runs:>5} runs  {pass:<24} {}, {}, {}, {}, {}/s, {}",
+            many(size.faults as u64, "fault"),
+            many(size.hosts as u64, "host"),
+            many(size.clients as u64, "client"),
+            many(size.partitions as u64, "partition"),
+            many(size.records_per_second as u64, "record"),
+            about(size.phase)
+        );
+        self.bar.set_message(line.clone());
+        let mut last = self.pass.lock().unwrap_or_else(PoisonError::into_inner);
+        if *last != pass {
+            pass.clone_into(&mut last);
+            self.line(&line);
+        }
+    }
+}
+
+/// The files written.
+struct Files {
+    record: PathBuf,
+    scenario: PathBuf,
+}
+
+/// Runs the smallest case once more, for its checkpoints, and writes both files.
+fn write_files(given: &Given, shrunk: &Shrunk, out: &Path) -> Result<Files, Failure> {
+    let mut scenario = shrunk.case.scenario.clone();
+    let name = &given.case.scenario.name;
+    if !name.ends_with("-min") {
+        scenario.name = format!("{}-min", name.get(..name.len().min(96)).unwrap_or(name));
+    }
+    scenario.description = format!("Shrunk from {}. It violates {}.", given.what, when(&shrunk.broken, &scenario));
+    let seeds = shrunk.case.seeds;
+    let schedule = Schedule::draw(&scenario, seeds.faults);
+    let mut checkpoints = Vec::new();
+    let Ok(outcome) = SUBJECT.run(&scenario, seeds, &schedule, &mut |checkpoint| {
+        checkpoints.push(checkpoint);
+        ControlFlow::Continue(())
+    });
+    let violation = outcome.violation.as_ref();
+    if violation != Some(&shrunk.broken) {
+        let error = anyhow::anyhow!("the smallest case ends otherwise when repeated: {violation:?}");
+        return Err(Failure::Internal(error));
+    }
+    let files = Files { record: out.to_owned(), scenario: out.with_extension("yaml") };
+    let text = format!("{}{}", head(given, shrunk, &files), scenario.to_yaml());
+    let record = Record { build: faultline_report::build_identity(), scenario, seeds, schedule, checkpoints, outcome };
+    let failed = |error: FileError| Failure::Input(error.to_string());
+    faultline_record::file::write(&files.record, &record).map_err(failed)?;
+    write_whole(&files.scenario, text.as_bytes()).map_err(failed)?;
+    Ok(files)
+}
+
+fn path(file: &Path) -> String {
+    file.display().to_string()
+}
+
+/// The comment on top of the scenario file.
+fn head(given: &Given, shrunk: &Shrunk, files: &Files) -> String {
+    let mut out = format!("# Shrunk by `sim shrink` from {}.\n", given.what);
+    let _ = writeln!(out, "# Violates {}:", when(&shrunk.broken, &shrunk.case.scenario));
+    for line in shrunk.broken.what.lines() {
+        let _ = writeln!(out, "#   {line}");
+    }
+    let _ = writeln!(out, "# To run it: sim run {} {}", quoted([path(&files.scenario)]), shrunk.case.seeds.flags());
+    for line in qualities(shrunk) {
+        let _ = writeln!(out, "# {line}");
+    }
+    out
+}
+
+/// What can be said of the result, a line each.
+fn qualities(shrunk: &Shrunk) -> Vec<String> {
+    let mut lines = Vec::new();
+    lines.push(match shrunk.minimal {
+        Some(minimal) => format!(
+            "1-minimal: without any one of {}, {} and {}, this failure is gone{}",
+            many(minimal.faults as u64, "fault"),
+            many(minimal.hosts as u64, "host"),
+            many(minimal.clients as u64, "client"),
+            if minimal.robustly { ", or does not survive an extra idle client" } else { "" },
+        ),
+        None => "not verified to be 1-minimal: it was cut off before that".to_owned(),
+    });
+    if let Some(robustness) = shrunk.robustness {
+        let (hits, seeds) = robustness.seeds;
+        let word = if robustness.stands { "robust" } else { "fragile" };
+        let stands = if robustness.stands { "still fails" } else { "passes" };
+        lines.push(format!("{word}: {stands} with an extra idle client; fails with {hits} of {seeds} other seeds"));
+    }
+    if shrunk.cut {
+        lines.push("cut off before the end: a larger budget may give a smaller case".to_owned());
+    }
+    lines
+}
+
+/// What is said in the end.
+struct Told<'a> {
+    given: &'a Given,
+    shrunk: &'a Shrunk,
+    cause: Option<Cause>,
+    files: &'a Files,
+    took: Duration,
+}
+
+impl Told<'_> {
+    /// Figures before and after.
+    fn figures(&self) -> Vec<(&'static str, [String; 2])> {
+        let sizes = [Size::of(&self.given.case.scenario), Size::of(&self.shrunk.case.scenario)];
+        let figure = |show: fn(&Size) -> String| sizes.each_ref().map(show);
+        let ensemble = match self.given.case.scenario.is_kraft() {
+            true => ("controllers", figure(|size| size.controllers.to_string())),
+            false => ("ZooKeeper servers", figure(|size| size.zookeepers.to_string())),
+        };
+        vec![
+            ("faults", figure(|size| size.faults.to_string())),
+            ("faults last, together", figure(|size| show_span(size.faulty))),
+            ("fault phase", figure(|size| show_span(size.phase))),
+            ("hosts", figure(|size| size.hosts.to_string())),
+            ("brokers", figure(|size| size.brokers.to_string())),
+            ensemble,
+            ("clients", figure(|size| size.clients.to_string())),
+            ("partitions", figure(|size| size.partitions.to_string())),
+            ("replicas", figure(|size| size.replicas.to_string())),
+            ("records/s", figure(|size| size.records_per_second.to_string())),
+            ("settings not default", figure(|size| size.settings.to_string())),
+            (
+                "virtual time until it breaks",
+                [&self.shrunk.original, &self.shrunk.broken].map(|broken| broken.at.to_string()),
+            ),
+        ]
+    }
+
+    fn text(&self) -> String {
+        let Self { shrunk, files, .. } = self;
+        let mut out = format!("{:<30}{:>14}{:>14}\n", "", "before", "after");
+        let (before, after) = (&self.given.case.scenario, &shrunk.case.scenario);
+        let mut figures = self.figures();
+        // The JSON form of this row counts the warm-up, as its `at_ns` does.
+        figures.pop();
+        figures.push(("violation at", [since_warm_up(&shrunk.original, before), since_warm_up(&shrunk.broken, after)]));
+        for (name, [before, after]) in figures {
+            let _ = writeln!(out, "{name:<30}{before:>14}{after:>14}");
+        }
+        out.push_str("\nfaults\n");
+        for fault in &schedule(&shrunk.case).faults {
+            let _ = writeln!(out, "  {}", text::fault(fault, after));
+        }
+        let BrokenLaw { law, at, what } = &shrunk.broken;
+        let _ = writeln!(out, "\nFAIL  {}", violated(law, *at, Instant::ZERO + after.phases.warm_up, what));
+        faultline_report::report::verdict::rows(&mut out, "Cause", self.cause.iter().map(|cause| cause.text.clone()));
+        for line in qualities(shrunk) {
+            let _ = writeln!(out, "{line}");
+        }
+        let _ = writeln!(
+            out,
+            "{} runs ({} speculative runs discarded) in {:.1} s",
+            shrunk.runs,
+            shrunk.wasted,
+            self.took.as_secs_f64()
+        );
+        let flags = shrunk.case.seeds.flags();
+        let _ = writeln!(out, "\n{}", command(["replay", &path(&files.record)]));
+        let _ = writeln!(out, "{} {flags}", command(["run", &path(&files.scenario)]));
+        out
+    }
+
+    fn json(&self) -> serde_json::Value {
+        let Self { shrunk, files, .. } = self;
+        let figures: serde_json::Map<String, serde_json::Value> =
+            self.figures().into_iter().map(|(name, sides)| (name.to_owned(), json!(sides))).collect();
+        json!({
+            "type": "shrunk",
+            "law": shrunk.broken.law,
+            "at_ns": shrunk.broken.at,
+            "what": shrunk.broken.what,
+            "cause": self.cause,
+            "figures": figures,
+            "runs": shrunk.runs,
+            "wasted": shrunk.wasted,
+            "seconds": self.took.as_secs_f64(),
+            "one_minimal": shrunk.minimal.is_some(),
+            "robust": shrunk.robustness.map(|robustness| robustness.stands),
+            "other_seeds": shrunk.robustness.map(|robustness| [robustness.seeds.0, robustness.seeds.1]),
+            "cut": shrunk.cut,
+            "record": files.record.display().to_string(),
+            "scenario": files.scenario.display().to_string(),
+        })
+    }
+}

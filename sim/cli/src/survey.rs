@@ -1,0 +1,158 @@
+//! `sim survey`: many seeds of one scenario with its own faults and expectations, and what they reached.
+
+use std::cell::RefCell;
+use std::fmt::Write as _;
+use std::ops::ControlFlow;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use clap::Args;
+use faultline_campaigns::fuzz::campaign::{self, News};
+use faultline_campaigns::fuzz::case::Runner;
+use faultline_campaigns::fuzz::measured::Measured;
+use faultline_campaigns::fuzz::spec::{Spec, Strategy};
+use faultline_engine::kernel::{Observer, QueueKind};
+use faultline_record::record::Checkpoint;
+use faultline_run::run::{Finished, Run};
+use faultline_scenario::Scenario;
+use faultline_scenario::swarm::{Case, Configuration, Profile};
+
+use super::changes::{Changes, seeds};
+use super::cluster::ClusterArgs;
+use super::cut::CutArgs;
+use super::fuzz::args::Outputs;
+use super::fuzz::repeat::Repeat;
+use super::fuzz::session::Session;
+use super::gate::GateArgs;
+use super::repeat::Again;
+use super::{Exit, Failure, campaign as threads, output, plan};
+
+/// `sim survey`.
+#[derive(Debug, Args)]
+pub struct SurveyArgs {
+    /// The name of a built-in scenario, or a scenario file. Default: `stretch-cluster`.
+    ///
+    /// With files of your own cluster, its faults hit that cluster.
+    pub scenario: Option<String>,
+    /// Or an operator's own files.
+    #[command(flatten)]
+    pub cluster: ClusterArgs,
+    /// Seeds `A..B`, B excluded.
+    #[arg(long, default_value = "0..200", value_parser = seeds)]
+    pub seeds: (u64, u64),
+    /// Runs at a time; 0 is one per core.
+    #[arg(long, default_value_t = 0)]
+    pub jobs: usize,
+    /// The event queue: wheel, binary-heap, 4-ary-heap or radix-heap. It changes how fast runs are and nothing else.
+    #[arg(long, value_name = "KIND", default_value = QueueKind::default().name(), value_parser = queue)]
+    pub queue: QueueKind,
+    /// Also list every invariant with its number of checks.
+    #[arg(long, short_alias = 'v', visible_alias = "verbose")]
+    pub laws: bool,
+    /// What is written, besides the report.
+    #[command(flatten)]
+    pub outputs: Outputs,
+    /// What happens, if not what the scenario says.
+    #[command(flatten)]
+    pub cut: CutArgs,
+    /// Changes to the scenario.
+    #[command(flatten)]
+    pub changes: Changes,
+    /// Limits on the impact.
+    #[command(flatten)]
+    pub gate: GateArgs,
+}
+
+fn queue(word: &str) -> Result<QueueKind, String> {
+    let all = QueueKind::ALL.map(QueueKind::name).join(", ");
+    QueueKind::parse(word).ok_or_else(|| format!("there is no such queue; expected one of: {all}"))
+}
+
+/// Runs each seed from its beginning, and adds up what the laws judged.
+struct Surveyor {
+    queue: QueueKind,
+    /// By law: facts judged, and breaches that the settings permit. In the order of the laws.
+    judged: Mutex<Vec<(&'static str, u64, u64)>>,
+}
+
+impl Runner for Surveyor {
+    type World = ();
+
+    fn start_up(&self, _scenario: &Arc<Scenario>, _seed: u64, _watcher: &mut impl Observer) {}
+
+    fn run(
+        &self,
+        (): &(),
+        case: &Case,
+        watcher: &mut impl Observer,
+        on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
+    ) -> Finished {
+        let mut run = Run::new(case.scenario.clone(), case.seeds, &case.schedule);
+        run.simulation_mut().use_queue(self.queue);
+        let finished = run.finish(watcher, on_checkpoint);
+        let reports = &finished.judgement.reports;
+        let mut judged = self.judged.lock().unwrap_or_else(PoisonError::into_inner);
+        if judged.is_empty() {
+            judged.extend(reports.iter().map(|report| (report.name, 0, 0)));
+        }
+        for (total, report) in judged.iter_mut().zip(reports) {
+            total.1 += report.judged;
+            total.2 += report.permitted;
+        }
+        finished
+    }
+}
+
+impl Surveyor {
+    /// Nothing where all seeds had been run before.
+    fn text(self) -> String {
+        let all = self.judged.into_inner().unwrap_or_else(PoisonError::into_inner);
+        if all.is_empty() {
+            return String::new();
+        }
+        let mut out = String::from("\ninvariants: checks, and violations that the configuration allows\n");
+        for (name, judged, permitted) in all {
+            let _ = writeln!(out, "  {name:<26} {judged:>12} {permitted:>8}");
+        }
+        out
+    }
+}
+
+/// Runs many seeds and prints what they reached.
+///
+/// # Errors
+/// The input is bad, or the output cannot be written.
+pub(super) fn survey(args: &SurveyArgs) -> Result<Exit, Failure> {
+    let mut chosen =
+        args.cluster.choose_with_wan(args.scenario.as_deref(), "stretch-cluster", args.cut.cut.is_some())?;
+    let mut scenario = args.cut.apply(chosen.scenario, &mut chosen.remarks)?;
+    chosen.remarks.iter().for_each(output::say);
+    let again = Again::run(&chosen.words);
+    plan::change(&mut scenario, &args.changes)?;
+    let jobs = threads::threads(args.jobs);
+    plan::check_memory(&scenario, args.seeds.1 - args.seeds.0, jobs)?;
+    let spec = Spec {
+        build: faultline_report::build_identity(),
+        name: scenario.name.clone(),
+        scenario: scenario.to_yaml(),
+        profile: Profile::Everything,
+        configuration: Configuration::AsWritten,
+        strategy: Strategy::Random,
+        from: args.seeds.0,
+        to: Some(args.seeds.1),
+        shard: (1, 1),
+    };
+    let swarm = spec.swarm().map_err(Failure::Input)?;
+    let session = RefCell::new(Session::new(&args.outputs, &spec, &scenario, None, args.gate.limits())?);
+    let stop = threads::interruptible()?;
+    let done = session.borrow().done();
+    let surveyor = Measured { inner: Surveyor { queue: args.queue, judged: Mutex::default() }, enabled: true };
+    let ran =
+        campaign::run(&spec, &swarm, &surveyor, jobs, &|seed| done.binary_search(&seed).is_ok(), &stop, &mut |news| {
+            session.borrow_mut().on_news(news, &stop)
+        });
+    let ran = ran.and_then(|()| session.borrow_mut().on_news(News::Tick, &stop));
+    let repeat = Repeat::Run(again);
+    let checks = if args.laws { surveyor.inner.text() } else { String::new() };
+    let verdict = session.into_inner().finish(&args.outputs, &spec, &repeat, &checks)?;
+    Ok(verdict.despite(ran.err()))
+}

@@ -1,0 +1,93 @@
+//! Results of one scenario over several seeds, as `compare` and `outcomes` summarise them.
+
+use std::cmp::Reverse;
+
+use faultline_report::page::sheet::Tone;
+use faultline_report::report::answer::{Metrics, NamedCause, Status};
+use faultline_types::time::Span;
+
+/// The headline figures of each run, with its seed.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Tally(pub(super) Vec<(u64, Metrics)>);
+
+/// Returns the colour of a status.
+pub(super) fn tone(status: Status) -> Tone {
+    match status {
+        Status::Pass => Tone::Good,
+        Status::Degraded => Tone::Slight,
+        Status::Fail => Tone::Bad,
+    }
+}
+
+/// Returns a key that orders runs from best to worst.
+pub(super) fn severity(run: &Metrics) -> (Status, u64, Span) {
+    (run.status, run.lost_records, run.write_outage_ns)
+}
+
+impl Tally {
+    pub(super) fn runs(&self) -> u64 {
+        self.0.len() as u64
+    }
+
+    /// Returns the worst run, with the smallest seed among equals.
+    pub(super) fn worst(&self) -> Option<(u64, &Metrics)> {
+        self.0.iter().map(|(seed, run)| (*seed, run)).max_by_key(|(seed, run)| (severity(run), Reverse(*seed)))
+    }
+
+    /// Returns the worst status; `None` without runs.
+    pub(super) fn status(&self) -> Option<Status> {
+        self.worst().map(|(_, run)| run.status)
+    }
+
+    /// Returns the largest value of a figure.
+    pub(super) fn max<T: Ord + Default>(&self, figure: impl Fn(&Metrics) -> T) -> T {
+        self.0.iter().map(|(_, run)| figure(run)).max().unwrap_or_default()
+    }
+
+    /// Returns the number of runs for which `holds` is true.
+    pub(super) fn count(&self, holds: impl Fn(&Metrics) -> bool) -> u64 {
+        self.0.iter().filter(|(_, run)| holds(run)).count() as u64
+    }
+
+    /// Returns the statuses that occurred, the best first, each with its number of runs.
+    pub(super) fn statuses(&self) -> Vec<(Status, u64)> {
+        let counts = [Status::Pass, Status::Degraded, Status::Fail].map(|it| (it, self.count(|run| run.status == it)));
+        counts.into_iter().filter(|(_, runs)| *runs > 0).collect()
+    }
+
+    /// Formats the worst status, with its share unless all runs have it: `DEGRADED`, `FAIL in 1 of 4`.
+    pub(super) fn status_text(&self) -> String {
+        match self.statuses()[..] {
+            [] => "not run".to_owned(),
+            [(status, _)] => status.to_string(),
+            [.., (status, runs)] => format!("{status} in {runs} of {}", self.runs()),
+        }
+    }
+
+    /// Returns the statuses as the colours of a stacked bar.
+    pub(super) fn tones(&self) -> Vec<(Tone, u64)> {
+        self.statuses().into_iter().map(|(status, runs)| (tone(status), runs)).collect()
+    }
+
+    /// Returns each kind of cause with its number of runs. Order and wording are those of the worst runs.
+    pub(super) fn causes(&self) -> Vec<(&NamedCause, u64)> {
+        let mut runs: Vec<&Metrics> = self.0.iter().map(|(_, run)| run).collect();
+        runs.sort_by_key(|run| Reverse(severity(run)));
+        let mut causes: Vec<(&NamedCause, u64)> = Vec::new();
+        for cause in runs.into_iter().flat_map(|run| &run.causes) {
+            if causes.iter().all(|(known, _)| known.id != cause.id) {
+                causes.push((cause, self.count(|run| run.causes.iter().any(|other| other.id == cause.id))));
+            }
+        }
+        causes
+    }
+
+    /// Formats each cause, with its share of the runs unless it occurred in all.
+    pub(super) fn cause_lines(&self) -> Vec<String> {
+        let line = |(cause, runs): (&NamedCause, u64)| match runs == self.runs() {
+            true => cause.text.clone(),
+            false => format!("{} ({runs} of {} runs)", cause.text, self.runs()),
+        };
+        self.causes().into_iter().map(line).collect()
+    }
+}

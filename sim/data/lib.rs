@@ -1,0 +1,11 @@
+//! Measured runs of real clusters, one JSON object per line. This directory is a crate so that the files are part of a
+//! package.
+
+/// Runs of Kafka 3.6.2 in ZooKeeper mode.
+pub const KAFKA_3_6_2: &str = include_str!("kafka-3.6.2.jsonl");
+/// Runs of Kafka 4.1.1 in KRaft mode.
+pub const KRAFT_4_1_1: &str = include_str!("kraft-4.1.1.jsonl");
+/// Runs of MirrorMaker 3.6.2.
+pub const MIRROR_MAKER_3_6_2: &str = include_str!("mirror-maker-3.6.2.jsonl");
+/// Runs of ZooKeeper 3.8.0.
+pub const ZOOKEEPER_3_8_0: &str = include_str!("zookeeper-3.8.0.jsonl");

@@ -1,0 +1,175 @@
+//! Observes a run and builds its page.
+
+use faultline_analysis::story::apart::Apart;
+use faultline_analysis::story::names::Names;
+use faultline_analysis::verdict::judge::Judgement;
+use faultline_engine::kernel::Observer;
+use faultline_invariants::{LawReport, Violation};
+use faultline_run::run::Finished;
+use faultline_scenario::deployment::{Deployment, ProcessKind};
+use faultline_scenario::schedule::Schedule;
+use faultline_scenario::{Scenario, Seeds};
+use faultline_types::id::ClusterId;
+use faultline_types::observation::Observed;
+use faultline_types::time::{Instant, Span};
+
+use super::data::{Breach, Page, SiteLink, StoryLine, seconds};
+use super::faults::{self, Faults};
+use super::header::Header;
+use super::lanes::Processes;
+use super::messages::Messages;
+use super::mirrors::{self, Mirrors};
+use super::partitions::Partitions;
+use super::series::Series;
+use super::service::Service;
+use crate::report::outcome::{Report, Reporter};
+use crate::report::verdict;
+
+/// One cluster's part of the page.
+#[derive(Clone, Debug)]
+struct Part {
+    /// Cluster name; empty if the run has only one.
+    name: String,
+    partitions: Partitions,
+    series: Series,
+}
+
+/// Observer that collects the data of a [`Page`].
+#[derive(Clone, Debug)]
+pub struct Collector {
+    title: String,
+    names: Names,
+    start: Instant,
+    /// End of the current second.
+    tick: Instant,
+    processes: Processes,
+    parts: Apart<Part>,
+    faults: Faults,
+    links: Vec<SiteLink>,
+    mirrors: Mirrors,
+    service: Service,
+    reporter: Reporter,
+}
+
+impl Collector {
+    /// Creates a collector for a run that has not begun.
+    pub fn new(scenario: &Scenario, deployment: &Deployment, seeds: Seeds) -> Self {
+        let start = Instant::ZERO + scenario.phases.warm_up;
+        let part = |cluster: ClusterId| {
+            let own = scenario.seen_from(cluster);
+            let producers = (deployment.processes.iter())
+                .filter(|process| process.cluster == cluster && matches!(process.kind, ProcessKind::Producer { .. }));
+            Part {
+                name: own.cluster_name,
+                partitions: Partitions::new(start),
+                series: Series::new(producers.map(|process| process.id)),
+            }
+        };
+        Self {
+            title: format!("{}, seed {seeds}", scenario.name),
+            names: Names::new(deployment.processes.iter().map(|process| process.name.clone())),
+            start,
+            tick: Instant::ZERO + Span::from_secs(1),
+            processes: Processes::new(scenario, deployment),
+            parts: Apart::new(deployment, part),
+            faults: Faults::new(deployment, start),
+            links: faults::site_links(&scenario.topology),
+            mirrors: Mirrors::new(deployment),
+            service: Service::new(deployment),
+            reporter: Reporter::new(scenario),
+        }
+    }
+
+    /// Supplies the run's schedule, so that the topology can show the parameters of network faults: added delay, port
+    /// filters and the phases of a flapping link. Without it the topology knows only each fault's kind.
+    #[must_use]
+    pub fn with_schedule(mut self, schedule: &Schedule) -> Self {
+        self.faults.set_schedule(schedule);
+        self
+    }
+
+    fn end_seconds(&mut self, now: Instant) {
+        while now >= self.tick {
+            for part in self.parts.all_mut() {
+                let under_replicated = part.partitions.under_replicated();
+                part.series.end_second(under_replicated);
+            }
+            self.tick += Span::from_secs(1);
+        }
+    }
+
+    /// Returns the page without its causal chain and messages, which [`super::look_into`] adds, and without commands.
+    pub fn finish(mut self, finished: &Finished) -> Page {
+        let (start, end) = (self.start, finished.outcome.ended);
+        self.end_seconds(end);
+        let Report { answer, timeline } = self.reporter.finish(finished);
+        let to = seconds(end, start);
+        let broken = violations(&finished.judgement, start);
+        let (mut partitions, mut plots) = (Vec::new(), Vec::new());
+        for part in self.parts.into_all() {
+            let of = if part.name.is_empty() { String::new() } else { format!(" of {}", part.name) };
+            let lanes = part.partitions.finish(end, |process| self.names.process(process));
+            partitions.extend(lanes.into_iter().map(|mut lane| {
+                lane.name.push_str(&of);
+                lane
+            }));
+            plots.extend(part.series.finish(start, &part.name, |process| self.names.process(process)));
+        }
+        // In a run with mirrors, their lag is the first thing that readers look for.
+        let plots = finished.mirrors.iter().map(|mirror| mirrors::lag_plot(mirror, start)).chain(plots).collect();
+        let mut lanes = self.processes.finish(end, start);
+        self.mirrors.mark(&mut lanes, &finished.mirrors, start, end);
+        self.service.mark(&mut lanes, &answer.impact, start, end);
+        let line = |line: faultline_analysis::story::timeline::Line| StoryLine {
+            at: seconds(line.at, start),
+            topic: line.topic,
+            text: line.text,
+        };
+        Page {
+            title: self.title,
+            verdict: verdict::text(&answer, &finished.judgement, false),
+            header: Some(Header::new(&answer, &finished.judgement, &broken, start)),
+            clean: finished.judgement.is_clean(),
+            from: seconds(Instant::ZERO, start),
+            quiet: seconds(finished.quiet_since, start),
+            to,
+            broken,
+            faults: self.faults.finish(end),
+            links: self.links,
+            lanes,
+            partitions,
+            plots,
+            causes: Vec::new(),
+            messages: Messages::default(),
+            story: timeline.into_iter().map(line).collect(),
+            commands: Vec::new(),
+        }
+    }
+}
+
+/// Lists the violations in the order of the verdict: by time, then by position in the catalogue.
+fn violations(judgement: &Judgement, start: Instant) -> Vec<Breach> {
+    let breach = |(report, violation): (&LawReport, &Violation)| Breach {
+        law: report.name.to_owned(),
+        says: report.law.says().to_owned(),
+        at: seconds(violation.at, start),
+        what: violation.what.clone(),
+    };
+    crate::report::violations::in_order(judgement).into_iter().map(breach).collect()
+}
+
+impl Observer for Collector {
+    fn observe(&mut self, seen: &Observed) {
+        self.end_seconds(seen.at);
+        self.reporter.observe(seen);
+        self.faults.observe(seen);
+        self.mirrors.observe(seen);
+        self.service.observe(seen);
+        self.processes.observe(seen);
+        let names = &self.names;
+        self.parts.show(seen, |part, seen| {
+            part.partitions.observe(seen, |process| names.process(process));
+            part.series.observe(seen);
+        });
+    }
+}

@@ -1,0 +1,75 @@
+//! Verdict at the top of the page: a rendering of the run's [`Answer`].
+
+use faultline_analysis::impact::Cause;
+use faultline_analysis::verdict::judge::Judgement;
+use faultline_types::time::Instant;
+use serde::Serialize;
+
+use super::data::{Breach, seconds};
+use crate::report::answer::{Answer, Effect, Status};
+use crate::report::verdict;
+
+/// Verdict of a run, with its effects and causes.
+#[derive(Clone, Debug, Serialize)]
+pub struct Header {
+    /// PASS, DEGRADED or FAIL.
+    pub status: Status,
+    /// Worst effect.
+    pub headline: String,
+    /// Labelled groups of statements; none is empty.
+    pub rows: Vec<Row>,
+}
+
+/// Statements under one label.
+#[derive(Clone, Debug, Serialize)]
+pub struct Row {
+    /// Label, such as `Cause`.
+    pub label: &'static str,
+    /// Whether the statements are hidden until the reader expands them.
+    pub collapsed: bool,
+    /// Statements.
+    pub items: Vec<Item>,
+}
+
+/// Statement of the verdict.
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct Item {
+    /// Text.
+    pub text: String,
+    /// Status that an effect would give the run by itself.
+    pub status: Option<Status>,
+    /// Time at which a cause first applied.
+    pub at: Option<f64>,
+}
+
+impl Header {
+    /// Builds the header. `violations` are in order of time, and `start` is the end of the warm-up.
+    pub(super) fn new(answer: &Answer, judgement: &Judgement, violations: &[Breach], start: Instant) -> Self {
+        let plain = |text: String| Item { text, ..Item::default() };
+        let effect = |effect: &Effect| Item { status: Some(effect.status), ..plain(effect.text.clone()) };
+        let cause = |cause: &Cause| Item { at: Some(seconds(cause.at, start)), ..plain(cause.text.clone()) };
+        let invariant = |one: &Breach| Item { at: Some(one.at), ..plain(format!("{}: {}", one.law, one.says)) };
+        let mut fixes: Vec<&String> = Vec::new();
+        for fix in answer.causes.iter().filter_map(|cause| cause.fix.as_ref()) {
+            if answer.status != Status::Pass && !fixes.contains(&fix) {
+                fixes.push(fix);
+            }
+        }
+        let row = |label, items| Row { label, collapsed: false, items };
+        let rows = [
+            row("Invariant", violations.iter().take(1).map(invariant).collect()),
+            row("Impact", answer.effects.iter().skip(1).map(effect).collect()),
+            row("Cause", answer.causes.iter().map(cause).collect()),
+            row("Fix", fixes.into_iter().cloned().map(plain).collect()),
+            row("Not simulated", answer.not_simulated.iter().cloned().map(plain).collect()),
+            row("Checks", verdict::checks(judgement).into_iter().map(plain).collect()),
+            Row { collapsed: true, ..row("Later violations", violations.iter().skip(1).map(invariant).collect()) },
+            Row { collapsed: true, ..row("Minor causes", answer.minor_causes.iter().map(cause).collect()) },
+        ];
+        Self {
+            status: answer.status,
+            headline: answer.headline().to_owned(),
+            rows: rows.into_iter().filter(|row| !row.items.is_empty()).collect(),
+        }
+    }
+}

@@ -1,0 +1,239 @@
+//! State and role of each process over time.
+
+use std::collections::BTreeMap;
+
+use faultline_analysis::story::many;
+use faultline_scenario::Scenario;
+use faultline_scenario::deployment::{Deployment, ProcessKind};
+use faultline_types::id::{BrokerId, ClusterId, ProcessId};
+use faultline_types::kafka::kraft::records::Record;
+use faultline_types::kafka::metrics::Metric;
+use faultline_types::observation::{Observation, Observed, QuorumRole, ZkClientState, ZkRole};
+use faultline_types::time::Instant;
+
+use super::data::{Lane, Stretch, seconds};
+
+/// Sequence of states.
+#[derive(Clone, Debug, Default)]
+struct Track {
+    past: Vec<(Instant, Instant, &'static str, String)>,
+    now: Option<(Instant, &'static str, String)>,
+}
+
+impl Track {
+    fn set(&mut self, at: Instant, state: &'static str, more: String) {
+        if let Some((since, before, was)) = self.now.take() {
+            if before == state && was == more {
+                self.now = Some((since, before, was));
+                return;
+            }
+            if at > since {
+                self.past.push((since, at, before, was));
+            }
+        }
+        // A state of zero length does not split the one around it.
+        let goes_on = self.past.pop_if(|(_, until, last, text)| *until == at && *last == state && *text == more);
+        self.now = Some((goes_on.map_or(at, |(since, ..)| since), state, more));
+    }
+
+    fn finish(mut self, end: Instant, start: Instant) -> Vec<Stretch> {
+        self.past.extend(self.now.take().map(|(since, state, more)| (since, end, state, more)));
+        let stretch =
+            |(from, to, state, more)| Stretch { from: seconds(from, start), to: seconds(to, start), state, more };
+        self.past.into_iter().map(stretch).collect()
+    }
+}
+
+/// Current state of a process.
+#[derive(Clone, Debug)]
+struct Member {
+    lane: Lane,
+    states: Track,
+    session: Track,
+    cluster: ClusterId,
+    leader_counts: Vec<(Instant, u64)>,
+    has_started: bool,
+    is_up: bool,
+    is_paused: bool,
+    /// Controller epoch, while it is the active controller.
+    controls: Option<i32>,
+    role: Option<(ZkRole, u32)>,
+    quorum_role: Option<QuorumRole>,
+    /// Number of mirror tasks, and whether others are withheld.
+    tasks: Option<(u16, bool)>,
+}
+
+impl Member {
+    fn state(&self) -> (&'static str, String) {
+        if !self.has_started {
+            return ("unstarted", String::new());
+        }
+        if !self.is_up {
+            return ("down", String::new());
+        }
+        if self.is_paused {
+            return ("paused", String::new());
+        }
+        match (self.lane.kind, self.role, self.tasks) {
+            ("zookeeper", Some((ZkRole::Leading, epoch)), _) => ("leading", format!("epoch {epoch}")),
+            ("zookeeper", Some((ZkRole::Following, _)), _) => ("following", String::new()),
+            ("zookeeper", ..) => ("looking", String::new()),
+            ("mirror", _, Some((0, true))) => {
+                ("waiting", "tasks withheld by scheduled.rebalance.max.delay.ms".to_owned())
+            }
+            ("mirror", _, Some((0, false)) | None) => ("waiting", "no tasks assigned".to_owned()),
+            ("mirror", _, Some((tasks, _))) => ("up", many(tasks.into(), "task")),
+            _ => match (self.controls, self.quorum_role) {
+                (Some(epoch), _) => ("controller", format!("epoch {epoch}")),
+                (None, Some(QuorumRole::Follower)) => ("following", String::new()),
+                (None, Some(QuorumRole::Leader)) => ("leading", "not yet the active controller".to_owned()),
+                (None, Some(_)) => ("looking", String::new()),
+                (None, None) => ("up", String::new()),
+            },
+        }
+    }
+
+    fn count_leaders(&mut self, at: Instant, count: u64) {
+        if self.leader_counts.last().map_or(0, |(_, last)| *last) != count {
+            self.leader_counts.push((at, count));
+        }
+    }
+
+    fn show(&mut self, now: Instant) {
+        let (state, more) = self.state();
+        self.states.set(now, state, more);
+    }
+}
+
+/// All processes.
+#[derive(Clone, Debug)]
+pub(super) struct Processes {
+    members: Vec<Member>,
+    newest_epoch: BTreeMap<ProcessId, i32>,
+    brokers: BTreeMap<(ClusterId, BrokerId), ProcessId>,
+}
+
+impl Processes {
+    pub(super) fn new(scenario: &Scenario, deployment: &Deployment) -> Self {
+        let member = |process: &faultline_scenario::deployment::Process| {
+            let host = &scenario.topology.hosts[usize::from(process.host.0)];
+            let kind = match process.kind {
+                ProcessKind::Broker { .. } => "broker",
+                ProcessKind::Controller { .. } => "controller",
+                ProcessKind::ZooKeeper { .. } => "zookeeper",
+                ProcessKind::Producer { .. } => "producer",
+                ProcessKind::Consumer { .. } => "consumer",
+                ProcessKind::Mirror { .. } => "mirror",
+                ProcessKind::Admin => "admin",
+                ProcessKind::Session { .. } => "client",
+            };
+            let lane = Lane {
+                name: process.name.clone(),
+                host: host.name.clone(),
+                host_id: process.host.0,
+                site: scenario.topology.site_name(host.site).to_owned(),
+                kind,
+                states: Vec::new(),
+                session: Vec::new(),
+                leader_counts: Vec::new(),
+            };
+            Member {
+                lane,
+                states: Track::default(),
+                session: Track::default(),
+                cluster: process.cluster,
+                leader_counts: Vec::new(),
+                has_started: false,
+                is_up: false,
+                is_paused: false,
+                controls: None,
+                role: None,
+                quorum_role: None,
+                tasks: None,
+            }
+        };
+        let brokers = deployment.processes.iter().filter_map(|process| match process.kind {
+            ProcessKind::Broker { broker } => Some(((process.cluster, broker), process.id)),
+            _ => None,
+        });
+        let mut members: Vec<Member> = deployment.processes.iter().map(member).collect();
+        members.iter_mut().for_each(|member| member.show(Instant::ZERO));
+        Self { members, newest_epoch: BTreeMap::new(), brokers: brokers.collect() }
+    }
+
+    pub(super) fn observe(&mut self, seen: &Observed) {
+        let (at, who) = (seen.at, seen.process);
+        let Some(member) = self.members.get_mut(usize::from(who.0)) else { return };
+        match &seen.what {
+            Observation::Up => (member.has_started, member.is_up) = (true, true),
+            Observation::Down { .. } => {
+                (member.is_up, member.is_paused, member.controls, member.role) = (false, false, None, None);
+                (member.quorum_role, member.tasks) = (None, None);
+                member.count_leaders(at, 0);
+                member.session.set(at, "none", String::new());
+            }
+            Observation::Pause => member.is_paused = true,
+            Observation::Resume => member.is_paused = false,
+            Observation::ControllerBegin { epoch } => {
+                self.newest_epoch.insert(who, *epoch);
+                if member.controls.is_some() {
+                    member.controls = Some(*epoch);
+                }
+            }
+            Observation::ActiveController { active } => {
+                member.controls = active.then(|| self.newest_epoch.get(&who).copied().unwrap_or_default());
+            }
+            Observation::ZkRole { role, epoch, .. } => member.role = Some((*role, *epoch)),
+            Observation::QuorumRole { role, .. } if member.lane.kind == "controller" => {
+                member.quorum_role = Some(*role);
+            }
+            Observation::Metric { metric: Metric::LeaderCount, value, .. } => return member.count_leaders(at, *value),
+            // Followers commit the same records later.
+            Observation::MetadataCommitted { records, .. } if member.quorum_role == Some(QuorumRole::Leader) => {
+                let cluster = member.cluster;
+                return records.iter().for_each(|record| self.on_registration(at, cluster, record));
+            }
+            Observation::ZkClient { state, .. } => {
+                let word = match state {
+                    ZkClientState::Connected => "connected",
+                    ZkClientState::Disconnected => "disconnected",
+                    ZkClientState::Expired => "expired",
+                };
+                return member.session.set(at, word, String::new());
+            }
+            Observation::MirrorTasks { tasks, held_back, .. } => member.tasks = Some((*tasks, held_back.is_some())),
+            _ => return,
+        }
+        member.show(at);
+    }
+
+    /// Tracks whether the KRaft controller has fenced a running broker.
+    fn on_registration(&mut self, at: Instant, cluster: ClusterId, record: &Record) {
+        let Record::BrokerChange { broker, fenced: Some(fenced), .. } = record else { return };
+        let Some(process) = self.brokers.get(&(cluster, *broker)) else { return };
+        let member = &mut self.members[usize::from(process.0)];
+        member.session.set(at, if *fenced && member.is_up { "fenced" } else { "none" }, String::new());
+    }
+
+    pub(super) fn finish(self, end: Instant, start: Instant) -> Vec<Lane> {
+        let lane = |member: Member| Lane {
+            states: member.states.finish(end, start),
+            session: member.session.finish(end, start),
+            leader_counts: member.leader_counts.iter().map(|(at, count)| (seconds(*at, start), *count)).collect(),
+            ..member.lane
+        };
+        self.members.into_iter().map(lane).collect()
+    }
+}
+
+#[test]
+fn a_state_that_does_not_change_is_one_stretch() {
+    use faultline_types::time::Span;
+    let at = |second: u64| Instant::ZERO + Span::from_secs(second);
+    let mut track = Track::default();
+    for (second, state) in [(1, "up"), (2, "up"), (5, "down"), (5, "up"), (7, "paused")] {
+        track.set(at(second), state, String::new());
+    }
+    let told: Vec<_> = track.finish(at(9), at(1)).iter().map(|one| (one.from, one.to, one.state)).collect();
+    assert_eq!(told, [(0.0, 6.0, "up"), (6.0, 8.0, "paused")]);
+}

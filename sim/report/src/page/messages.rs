@@ -1,0 +1,124 @@
+//! The messages of a run around the moments that matter, which the page shows as arrows when it is zoomed in.
+//!
+//! All messages of a run would be hundreds of megabytes. Who looks that closely looks at where a fault begins or ends, or at a breach.
+
+use std::collections::BTreeMap;
+use std::ops::ControlFlow;
+
+use faultline_engine::kernel::trace::What;
+use faultline_run::run::Run;
+use faultline_types::id::ProcessId;
+use faultline_types::observation::Observed;
+use faultline_types::process::{Effect, Input, Payload};
+use faultline_types::time::{Instant, Span};
+use serde::Serialize;
+
+use super::data::seconds;
+use crate::travel::post::Post;
+use crate::travel::tape::NodeNoted;
+use crate::travel::words;
+
+/// How long before and after a moment.
+pub(super) const AROUND: (Span, Span) = (Span::from_ms(250), Span::from_secs(1));
+/// Most messages of a page; each takes some 30 bytes.
+const MOST: usize = 40_000;
+
+/// What was said.
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct Messages {
+    /// What messages are called, each once.
+    pub names: Vec<String>,
+    /// By the time of sending: when sent, when it came (`null` if not soon), from which lane, to which, and its name's position.
+    pub sent: Vec<(f64, Option<f64>, u16, u16, u32)>,
+}
+
+/// The messages around these moments of a run that has not come to them.
+pub(super) fn messages(mut run: Run, moments: &[Instant]) -> Messages {
+    let start = run.start();
+    let windows = windows(moments);
+    let most = MOST / windows.len().max(1);
+    let mut mail = Mail { start, names: BTreeMap::new(), under_way: Post::default(), sent: Vec::new() };
+    let mut nobody = |_: &Observed| {};
+    for (from, to) in windows {
+        run.advance_to(from, &mut nobody, &mut |_| ControlFlow::Continue(()));
+        run.simulation_mut().start_trace();
+        let full = mail.sent.len() + most;
+        while mail.sent.len() < full && run.step_until(to, &mut nobody, &mut |_| ControlFlow::Continue(())) {
+            for noted in run.simulation_mut().take_trace() {
+                mail.take(&noted, &run);
+            }
+        }
+        run.simulation_mut().end_trace();
+        mail.under_way.clear();
+    }
+    let mut names = vec![String::new(); mail.names.len()];
+    mail.names.into_iter().for_each(|(name, place)| names[place as usize] = name);
+    Messages { names, sent: mail.sent }
+}
+
+/// The time around each moment, where they meet together.
+fn windows(moments: &[Instant]) -> Vec<(Instant, Instant)> {
+    let mut moments = moments.to_vec();
+    moments.sort_unstable();
+    let mut windows: Vec<(Instant, Instant)> = Vec::new();
+    for moment in moments {
+        let from = Instant::ZERO + (moment - Instant::ZERO).saturating_sub(AROUND.0);
+        let to = moment + AROUND.1;
+        match windows.last_mut() {
+            Some((_, end)) if *end >= from => *end = to.max(*end),
+            _ => windows.push((from, to)),
+        }
+    }
+    windows
+}
+
+/// What was sent and has not come.
+struct Mail {
+    start: Instant,
+    names: BTreeMap<String, u32>,
+    /// Positions among `sent`.
+    under_way: Post<usize>,
+    sent: Vec<(f64, Option<f64>, u16, u16, u32)>,
+}
+
+impl Mail {
+    fn take(&mut self, noted: &NodeNoted, run: &Run) {
+        let me = noted.process;
+        let peer = |conn| run.simulation().peer(me, conn);
+        match &noted.what {
+            What::Effect(Effect::Send { conn, message }) => {
+                if let Some(to) = peer(*conn) {
+                    self.send(noted.at, me, to, message);
+                }
+            }
+            What::Effect(Effect::SendDatagram { to, message }) => self.send(noted.at, me, *to, message),
+            What::Input(Input::Message { conn, message }) => {
+                if let Some(from) = peer(*conn) {
+                    self.arrive(noted.at, from, me, message);
+                }
+            }
+            What::Input(Input::Datagram { from, message }) => self.arrive(noted.at, *from, me, message),
+            _ => {}
+        }
+    }
+
+    fn send(&mut self, at: Instant, from: ProcessId, to: ProcessId, message: &impl Payload) {
+        let next = self.names.len() as u32;
+        let name = *self.names.entry(words::message(message)).or_insert(next);
+        self.under_way.send(from, to, message, self.sent.len());
+        self.sent.push((seconds(at, self.start), None, from.0, to.0, name));
+    }
+
+    fn arrive(&mut self, at: Instant, from: ProcessId, to: ProcessId, message: &impl Payload) {
+        if let Some(place) = self.under_way.arrive(from, to, message) {
+            self.sent[place].1 = Some(seconds(at, self.start));
+        }
+    }
+}
+
+#[test]
+fn moments_close_to_each_other_have_one_window() {
+    let at = |ms| Instant::ZERO + Span::from_ms(ms);
+    assert_eq!(windows(&[]), []);
+    assert_eq!(windows(&[at(5_000), at(100), at(1_200)]), [(at(0), at(2_200)), (at(4_750), at(6_000))]);
+}

@@ -1,0 +1,122 @@
+//! HTML report of a run, as one self-contained file.
+//!
+//! [`Collector`] observes a run and builds a [`Page`]. [`html`] embeds that as JSON next to the scripts that draw it. Names
+//! chosen by users reach the page as JSON strings and the DOM as text nodes, never as markup. [`export`] writes the same
+//! data for other tools, and [`sheet`] is the report of many runs.
+
+mod collector;
+mod data;
+pub mod export;
+mod faults;
+mod header;
+mod kraft_metrics;
+mod lanes;
+mod latency;
+mod messages;
+mod mirrors;
+mod openmetrics;
+mod partitions;
+mod series;
+mod service;
+pub mod sheet;
+mod writes;
+
+pub use collector::Collector;
+pub use data::{Breach, Cause, Command, Page};
+pub use messages::Messages;
+
+use std::ops::ControlFlow;
+
+use faultline_run::run::Run;
+use faultline_types::observation::Observed;
+use faultline_types::time::{Instant, Span};
+
+use crate::plan::Plan;
+use crate::travel::cause;
+use data::seconds;
+
+/// Adds the causal chain of the first violation, if any, and the messages around it and around each fault. `run` is a
+/// fresh copy of the same run.
+pub fn look_into(page: Page, plan: &Plan, mut run: Run) -> Page {
+    // Both passes share the run up to the first moment of interest.
+    let begin = moments(plan, &page).into_iter().min().unwrap_or(run.start());
+    let before = Instant::ZERO + (begin - Instant::ZERO).saturating_sub(messages::AROUND.0);
+    run.advance_to(before, &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
+    let page = Page { causes: causes(&page, &run, begin), ..page };
+    Page { messages: messages::messages(run, &moments(plan, &page)), ..page }
+}
+
+/// Returns the causal chain of a failing run's first violation, from `begin` on.
+fn causes(page: &Page, run: &Run, begin: Instant) -> Vec<Cause> {
+    let start = run.start();
+    let breach = match &page.broken[..] {
+        [_, ..] => cause::Breach::Law,
+        [] if !page.clean && page.story.iter().any(|line| line.topic == "LOSS") => cause::Breach::Loss,
+        [] => return Vec::new(),
+    };
+    let links = cause::of_breach(run.clone(), breach).into_iter().filter(|link| link.at >= begin);
+    let cause = |link: cause::Link| Cause {
+        from: seconds(link.since.max(begin), start),
+        to: seconds(link.at, start),
+        sender: link.from.map(|process| process.0),
+        lane: link.process.0,
+        text: link.what,
+    };
+    links.map(cause).collect()
+}
+
+/// Returns the times around which messages are shown: start and end of each fault, and the first violation or loss.
+fn moments(plan: &Plan, page: &Page) -> Vec<Instant> {
+    let start = Instant::ZERO + plan.scenario.phases.warm_up;
+    let faults = plan.schedule.faults.iter().flat_map(|timed| [start + timed.at, start + timed.last_event()]);
+    let breach = page.broken.first().map(|breach| breach.at).or_else(|| page.causes.last().map(|cause| cause.to));
+    let breach = breach.map(|at| start + Span::from_ms((at.max(0.0) * 1_000.0) as u64));
+    faults.chain(breach).collect()
+}
+
+/// Renders the page as one self-contained HTML file.
+///
+/// # Panics
+/// Never: everything in a page can be written as JSON.
+pub fn html(page: &Page) -> String {
+    let parts = [
+        ("{{uplot.css}}", include_str!("vendor/uPlot.min.css")),
+        ("{{uplot.js}}", include_str!("vendor/uPlot.iife.min.js")),
+        ("{{run.css}}", include_str!("run.css")),
+        ("{{states.js}}", include_str!("states.js")),
+        ("{{verdict.js}}", include_str!("verdict.js")),
+        ("{{network.js}}", include_str!("network.js")),
+        ("{{topology.js}}", include_str!("topology.js")),
+        ("{{charts.js}}", include_str!("charts.js")),
+        ("{{paint.js}}", include_str!("paint.js")),
+        ("{{page.js}}", include_str!("page.js")),
+    ];
+    let data = serde_json::to_string(page).expect("a page has no maps with odd keys");
+    filled(include_str!("page.html"), &parts, &data)
+}
+
+/// Fills a template with its parts and its JSON data.
+fn filled(template: &str, parts: &[(&str, &str)], data: &str) -> String {
+    // Within a script element only `<` could end it, or begin a comment.
+    let data = data.replace('<', "\\u003c");
+    let common = [("{{page.css}}", include_str!("page.css")), ("{{common.js}}", include_str!("common.js"))];
+    let mut out = template.to_owned();
+    // Data comes last, so that placeholders in users' text are not expanded.
+    for (place, text) in parts.iter().copied().chain(common).chain([("{{data}}", data.as_str())]) {
+        let at = out.find(place).expect("the template has a place for every part");
+        out.replace_range(at..at + place.len(), text);
+    }
+    out
+}
+
+#[test]
+fn what_users_write_stays_text() {
+    let name = "</script><script>alert(1)</script>{{page.js}}";
+    let page = Page { title: name.to_owned(), ..Page::default() };
+    let html = html(&page);
+    assert!(!html.contains("<script>alert") && html.contains("\\u003c/script>\\u003cscript>alert(1)"));
+    let at = html.find("application/json\">").map(|at| at + "application/json\">".len()).unwrap();
+    let json = html[at..].split("</script>").next().unwrap();
+    let read: serde_json::Value = serde_json::from_str(json).unwrap();
+    assert_eq!(read["title"], name);
+}

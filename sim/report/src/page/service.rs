@@ -1,0 +1,168 @@
+//! Service that clients get, drawn over the state of their processes.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_analysis::impact::{Impact, Reader};
+use faultline_analysis::story::many;
+use faultline_scenario::deployment::{Deployment, ProcessKind};
+use faultline_types::id::{ClusterId, ProcessId, TopicPartition};
+use faultline_types::observation::{Observation, Observed};
+use faultline_types::time::Instant;
+
+use super::data::{Lane, Stretch, seconds};
+
+/// Changes, by time, in the number of a client's partitions that are stalled and in the number that it has.
+type Changes = BTreeMap<Instant, (i64, i64)>;
+
+/// Tracks which partitions each client uses, so that the stalls of the [`Impact`] can be shown as a share of them.
+#[derive(Clone, Debug)]
+pub(super) struct Service {
+    /// Partitions that each producer has written to.
+    written: BTreeMap<ProcessId, BTreeSet<TopicPartition>>,
+    readers: BTreeMap<ProcessId, (ClusterId, Reader)>,
+    /// Successive owners of each partition of a reader. A consumer counts as the owner until another one is assigned.
+    owners: BTreeMap<(ClusterId, Reader, TopicPartition), Vec<(Instant, ProcessId)>>,
+}
+
+impl Service {
+    pub(super) fn new(deployment: &Deployment) -> Self {
+        let (mut written, mut readers) = (BTreeMap::new(), BTreeMap::new());
+        for process in &deployment.processes {
+            if let ProcessKind::Producer { .. } = process.kind {
+                written.insert(process.id, BTreeSet::new());
+            } else if let ProcessKind::Consumer { group, .. } = &process.kind {
+                let reader = group.clone().map_or(Reader::Consumer(process.id), Reader::Group);
+                readers.insert(process.id, (process.cluster, reader));
+            }
+        }
+        Self { written, readers, owners: BTreeMap::new() }
+    }
+
+    pub(super) fn observe(&mut self, seen: &Observed) {
+        match &seen.what {
+            Observation::Send { partition, .. } => {
+                if let Some(written) = self.written.get_mut(&seen.process) {
+                    written.insert(*partition);
+                }
+            }
+            Observation::Assign { partitions } | Observation::Assigned { partitions, .. } => {
+                let Some((cluster, reader)) = self.readers.get(&seen.process) else { return };
+                for partition in partitions.iter() {
+                    self.owners
+                        .entry((*cluster, reader.clone(), *partition))
+                        .or_default()
+                        .push((seen.at, seen.process));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Marks the write and read stalls in the lanes of producers and consumers.
+    pub(super) fn mark(self, lanes: &mut [Lane], impact: &Impact, start: Instant, end: Instant) {
+        let mut clients: BTreeMap<ProcessId, Changes> = BTreeMap::new();
+        let mut add = |client, (from, until): (Instant, Instant), (stalled, used): (i64, i64)| {
+            for (at, sign) in [(from, 1), (until, -1)].into_iter().filter(|_| from < until) {
+                let change = clients.entry(client).or_default().entry(at).or_default();
+                *change = (change.0 + sign * stalled, change.1 + sign * used);
+            }
+        };
+        for (producer, partitions) in &self.written {
+            add(*producer, (Instant::ZERO, end), (0, partitions.len() as i64));
+        }
+        for stall in &impact.write_stalls {
+            add(stall.producer, (stall.from, stall.until), (1, 0));
+        }
+        for (consumer, from, until) in self.owners.values().flat_map(|owners| tenures(owners, end)) {
+            add(consumer, (from, until), (0, 1));
+        }
+        for stall in &impact.read_stalls {
+            let owners = self.owners.get(&(stall.cluster, stall.reader.clone(), stall.partition));
+            for (consumer, from, until) in owners.into_iter().flat_map(|owners| tenures(owners, end)) {
+                add(consumer, (from.max(stall.from), until.min(stall.until)), (1, 0));
+            }
+        }
+        for (client, changes) in clients {
+            let verb = if self.written.contains_key(&client) { "cannot write to" } else { "reads stalled on" };
+            let states = &mut lanes[usize::from(client.0)].states;
+            *states = overlay(states, &stalled(&changes, verb, start));
+        }
+    }
+}
+
+/// Lists each owner with the start and end of its ownership.
+fn tenures(owners: &[(Instant, ProcessId)], end: Instant) -> impl Iterator<Item = (ProcessId, Instant, Instant)> {
+    let ends = owners.iter().skip(1).map(|(at, _)| *at).chain([end]);
+    owners.iter().zip(ends).map(|((from, owner), until)| (*owner, *from, until))
+}
+
+/// Returns the intervals in which some or all of a client's partitions were stalled.
+fn stalled(changes: &Changes, verb: &str, start: Instant) -> Vec<Stretch> {
+    let mut stretches: Vec<Stretch> = Vec::new();
+    let (mut stalled, mut used) = (0, 0);
+    for ((from, change), until) in changes.iter().zip(changes.keys().skip(1)) {
+        (stalled, used) = (stalled + change.0, used + change.1);
+        let (from, to) = (seconds(*from, start), seconds(*until, start));
+        if stalled == 0 || from == to {
+            continue;
+        }
+        let state = if stalled < used { "degraded" } else { "unavailable" };
+        let more = format!("{verb} {stalled} of {}", many(used.unsigned_abs(), "partition"));
+        match stretches.last_mut() {
+            Some(last) if last.to == from && last.more == more => last.to = to,
+            _ => stretches.push(Stretch { from, to, state, more }),
+        }
+    }
+    stretches
+}
+
+/// Replaces the parts of `states` in which the process was running normally, or waiting, with the `service` stretches
+/// that cover them. Both lists must be in order of time and free of overlaps.
+pub(super) fn overlay(states: &[Stretch], service: &[Stretch]) -> Vec<Stretch> {
+    let mut merged = Vec::new();
+    for state in states {
+        let mut from = state.from;
+        if matches!(state.state, "up" | "waiting") {
+            let overlapping = &service[service.partition_point(|one| one.to <= state.from)..];
+            for one in overlapping.iter().take_while(|one| one.from < state.to).filter(|one| one.from < one.to) {
+                if one.from > from {
+                    merged.push(Stretch { from, to: one.from, ..state.clone() });
+                }
+                let more = match state.state {
+                    "waiting" => format!("{} ({})", one.more, state.more),
+                    _ => one.more.clone(),
+                };
+                let to = one.to.min(state.to);
+                merged.push(Stretch { from: one.from.max(from), to, state: one.state, more });
+                from = to;
+            }
+        }
+        if from < state.to {
+            merged.push(Stretch { from, ..state.clone() });
+        }
+    }
+    merged
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn stretches(list: &[(f64, f64, &'static str)]) -> Vec<Stretch> {
+        list.iter().map(|&(from, to, state)| Stretch { from, to, state, more: String::new() }).collect()
+    }
+
+    #[test]
+    fn a_stall_does_not_hide_that_the_process_is_down() {
+        let states = stretches(&[(0.0, 10.0, "up"), (10.0, 20.0, "down"), (20.0, 30.0, "up")]);
+        let merged = overlay(&states, &stretches(&[(5.0, 25.0, "unavailable")]));
+        let expected = [
+            (0.0, 5.0, "up"),
+            (5.0, 10.0, "unavailable"),
+            (10.0, 20.0, "down"),
+            (20.0, 25.0, "unavailable"),
+            (25.0, 30.0, "up"),
+        ];
+        assert_eq!(merged, stretches(&expected));
+    }
+}

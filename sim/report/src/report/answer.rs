@@ -1,0 +1,219 @@
+//! The answer to a run: its status, its effects on clients with the worst first, and their causes.
+
+use std::collections::BTreeSet;
+use std::fmt;
+use std::ops::ControlFlow;
+
+use faultline_analysis::impact::{Cause, Impact, Recorder, Symptom};
+use faultline_run::run::{Finished, Run};
+use faultline_scenario::Scenario;
+use faultline_types::observation::Observed;
+use faultline_types::time::Span;
+use serde::{Deserialize, Serialize};
+
+use super::limits::Limits;
+use super::{effects, violations};
+
+/// Longest write stall of a run that passes. An ordinary failover takes less.
+pub const LONGEST_PASSING_OUTAGE: Span = Span::from_secs(30);
+/// Consumer delay and metadata stalls below this need no explanation next to the verdict.
+const WORTH_A_CAUSE: Span = Span::from_secs(10);
+/// A cause of stalls is minor if it explains less than this fraction of the worst one.
+const MINOR_SHARE: u64 = 5;
+
+/// The verdict, from best to worst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Status {
+    /// Nothing worse than an ordinary failover.
+    Pass,
+    /// No promise was broken, but clients suffered.
+    Degraded,
+    /// An invariant, an expectation or a limit was violated.
+    Fail,
+}
+
+impl fmt::Display for Status {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(match self {
+            Self::Pass => "PASS",
+            Self::Degraded => "DEGRADED",
+            Self::Fail => "FAIL",
+        })
+    }
+}
+
+/// One statement about a run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Effect {
+    /// Stable name of its kind, such as `lost-records`.
+    pub id: &'static str,
+    /// The status that it would give the run by itself.
+    pub status: Status,
+    /// A clause without a final full stop.
+    pub text: String,
+}
+
+/// Everything that the first lines of a report say.
+#[derive(Clone, Debug)]
+pub struct Answer {
+    /// The verdict.
+    pub status: Status,
+    /// The effects, the worst first. There is at least one.
+    pub effects: Vec<Effect>,
+    /// The main causes, the most severe first.
+    pub causes: Vec<Cause>,
+    /// Causes of short stalls and delays.
+    pub minor_causes: Vec<Cause>,
+    /// Settings and behaviours that are not simulated and could change the answer.
+    pub not_simulated: Vec<String>,
+    /// Time from the last fault until the cluster had recovered; `None` if it did not.
+    pub recovery: Option<Span>,
+    /// The measurements.
+    pub impact: Impact,
+}
+
+/// The headline figures of a run, small enough to keep for every seed of a campaign.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Metrics {
+    /// The verdict.
+    pub status: Status,
+    /// The worst effect.
+    pub headline: String,
+    /// See [`Impact::write_outage`].
+    pub write_outage_ns: Span,
+    /// Acknowledged records that are gone.
+    pub lost_records: u64,
+    /// Sends that ended with an error, indeterminate ones included.
+    pub failed_sends: u64,
+    /// Extra copies of records in the logs.
+    pub duplicates: u64,
+    /// Records that consumers moved past without receiving them.
+    pub skipped_records: u64,
+    /// Time with more than one active controller.
+    pub split_brain_ns: Span,
+    /// Whether the cluster recovered.
+    pub recovered: bool,
+    /// Time from the last fault until it had.
+    pub recovery_ns: Option<Span>,
+    /// Share of records acknowledged within 1 s, in parts per million; `None` without producers.
+    pub availability_ppm: Option<u64>,
+    /// Longest time from acknowledgement to delivery; zero below 1 s.
+    pub consumer_delay_ns: Span,
+    /// The main causes.
+    pub causes: Vec<NamedCause>,
+}
+
+/// A cause, as campaigns store it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NamedCause {
+    /// See [`faultline_analysis::impact::CauseId`].
+    pub id: String,
+    /// The sentence.
+    pub text: String,
+}
+
+impl Answer {
+    /// The answer to a finished run of `scenario` that `recorder` has observed.
+    pub fn new(scenario: &Scenario, finished: &Finished, recorder: Recorder) -> Self {
+        let impact = recorder.finish(finished.outcome.ended, &finished.judgement, &finished.clusters);
+        let mut effects = violations::effects(finished);
+        effects.extend(effects::of(scenario, finished, &impact));
+        effects.sort_by_key(|effect| std::cmp::Reverse(effect.status));
+        let mut all = violations::causes(scenario, finished);
+        all.extend(impact.causes.iter().map(|cause| with_cluster(cause, scenario)));
+        all.sort_by_key(|cause| cause.explains);
+        let (mut causes, mut minor_causes): (Vec<_>, Vec<_>) = all.into_iter().partition(|it| is_main(it, &impact));
+        let mut named = BTreeSet::new();
+        causes.retain(|cause| named.insert((cause.cluster, cause.id)));
+        minor_causes.retain(|cause| named.insert((cause.cluster, cause.id)));
+        Self {
+            status: effects[0].status,
+            effects,
+            causes,
+            minor_causes,
+            not_simulated: not_simulated(scenario),
+            recovery: finished.judgement.recovery,
+            impact,
+        }
+    }
+
+    /// Finishes a run that has not begun, and returns it with its answer.
+    pub fn of_run(run: Run) -> (Finished, Self) {
+        let scenario = run.scenario().clone();
+        let mut recorder = Recorder::new(&scenario);
+        let finished = run.finish(&mut |seen: &Observed| recorder.observe(seen), &mut |_| ControlFlow::Continue(()));
+        let answer = Self::new(&scenario, &finished, recorder);
+        (finished, answer)
+    }
+
+    /// Fails the run for each limit that it exceeds.
+    pub fn enforce(&mut self, limits: &Limits) {
+        let exceeded = limits.exceeded(&self.metrics());
+        let failed = self.effects.partition_point(|effect| effect.status == Status::Fail);
+        let effect = |(_, text)| Effect { id: "limit", status: Status::Fail, text };
+        self.effects.splice(failed..failed, exceeded.into_iter().map(effect));
+        self.status = self.effects[0].status;
+    }
+
+    /// The worst effect.
+    pub fn headline(&self) -> &str {
+        &self.effects[0].text
+    }
+
+    /// The headline figures.
+    pub fn metrics(&self) -> Metrics {
+        let impact = &self.impact;
+        let named = |cause: &Cause| NamedCause { id: cause.id.word().to_owned(), text: cause.text.clone() };
+        Metrics {
+            status: self.status,
+            headline: self.headline().to_owned(),
+            write_outage_ns: impact.write_outage(),
+            lost_records: impact.lost_records(),
+            failed_sends: impact.failed_sends(),
+            duplicates: impact.duplicates,
+            skipped_records: impact.skipped_records(),
+            split_brain_ns: impact.split_brain,
+            recovered: self.recovery.is_some(),
+            recovery_ns: self.recovery,
+            availability_ppm: impact.availability_ppm,
+            consumer_delay_ns: impact.consumer_delay(),
+            causes: self.causes.iter().map(named).collect(),
+        }
+    }
+}
+
+fn is_main(cause: &Cause, impact: &Impact) -> bool {
+    match cause.explains {
+        Symptom::WriteOutage => {
+            cause.duration * MINOR_SHARE >= impact.write_outage()
+                || cause.duration > LONGEST_PASSING_OUTAGE
+                || impact.worst_stall().is_some_and(|stall| stall.causes.contains(&cause.id))
+        }
+        // Consumers are bound to be late during a write outage.
+        Symptom::ConsumerDelay => {
+            cause.duration >= WORTH_A_CAUSE && impact.consumer_delay() > impact.write_outage() + WORTH_A_CAUSE
+        }
+        Symptom::MetadataStall => cause.duration >= WORTH_A_CAUSE.max(impact.write_outage() * 2),
+        _ => true,
+    }
+}
+
+/// Prefixes the name of the cluster, unless the sentence names one of its processes.
+fn with_cluster(cause: &Cause, scenario: &Scenario) -> Cause {
+    let name = scenario.name_of_cluster(cause.cluster).unwrap_or_default();
+    if name.is_empty() || cause.text.contains(&format!("{name}.")) {
+        return cause.clone();
+    }
+    Cause { text: format!("{name}: {}", cause.text), ..cause.clone() }
+}
+
+/// Settings and release behaviours of a scenario that the models lack.
+pub fn not_simulated(scenario: &Scenario) -> Vec<String> {
+    let mut all: Vec<String> = scenario.not_simulated().iter().map(ToString::to_string).collect();
+    let gaps = |one: Scenario| one.cluster.gaps_for(!one.workload.groups().is_empty() || !one.mirrors.is_empty());
+    for gap in scenario.cluster_ids().flat_map(|id| gaps(scenario.seen_from(id))) {
+        all.extend((!all.contains(&gap)).then_some(gap));
+    }
+    all
+}

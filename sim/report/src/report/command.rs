@@ -1,0 +1,36 @@
+//! Commands to be pasted into a shell.
+
+use std::borrow::Cow;
+use std::env;
+
+/// Words as a shell reads them.
+pub fn quoted<W: AsRef<str>>(words: impl IntoIterator<Item = W>) -> String {
+    let quote = |word: W| {
+        // Only a NUL cannot be quoted, and no argument has one.
+        shlex::try_quote(word.as_ref()).map_or_else(|_| word.as_ref().to_owned(), Cow::into_owned)
+    };
+    words.into_iter().map(quote).collect::<Vec<_>>().join(" ")
+}
+
+/// This program as it was called, with these words after it.
+pub fn command<W: AsRef<str>>(words: impl IntoIterator<Item = W>) -> String {
+    format!("{} {}", program(), quoted(words))
+}
+
+/// What this program is called by: its name or path, or cargo within the checkout.
+pub fn program() -> String {
+    let package = "sim";
+    // `cargo run` tells the program whose package it runs.
+    if env::var_os("CARGO_PKG_NAME").is_some_and(|running| running == package) {
+        let release = if cfg!(debug_assertions) { "" } else { " --release" };
+        return format!("cargo run{release} -p {package} --");
+    }
+    quoted(env::args_os().next().map(|called| called.to_string_lossy().into_owned()).or_else(|| Some("sim".to_owned())))
+}
+
+#[test]
+fn words_with_spaces_and_patterns_are_quoted_and_others_are_not() {
+    assert_eq!(quoted(["run", "my cluster.yaml", "--seed", "1"]), "run 'my cluster.yaml' --seed 1");
+    assert_eq!(quoted(["conf/broker-*.properties"]), "'conf/broker-*.properties'");
+    assert_eq!(shlex::split(&quoted(["it's", "$HOME", ""])), Some(vec!["it's".into(), "$HOME".into(), String::new()]));
+}

@@ -1,0 +1,349 @@
+//! The impact of a run in words, the worst effect first.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_analysis::impact::{Impact, STALL, Stalled, by_producer};
+use faultline_analysis::story::mirrors::LATE;
+use faultline_analysis::story::phases::Phase;
+use faultline_analysis::story::{about, grouped, many};
+use faultline_analysis::verdict::judge::Judgement;
+use faultline_analysis::verdict::mirrors::MirrorVerdict;
+use faultline_run::run::Finished;
+use faultline_scenario::Scenario;
+use faultline_scenario::deployment::{Deployment, ProcessKind};
+use faultline_scenario::schedule::Planned;
+use faultline_types::id::{ClusterId, ProcessId};
+use faultline_types::time::Span;
+
+use super::answer::{Effect, LONGEST_PASSING_OUTAGE, Status};
+use super::numbers::percent;
+
+/// More names than this are counted.
+const MOST_NAMES: usize = 3;
+/// Availability from which on nothing is said about it, in parts per million.
+const FULLY_AVAILABLE: u64 = 999_900;
+
+/// All effects on clients. There is at least one.
+pub(super) fn of(scenario: &Scenario, finished: &Finished, impact: &Impact) -> Vec<Effect> {
+    let mut list = Effects { scenario, deployment: scenario.deployment(), impact, all: Vec::new() };
+    list.data_loss();
+    if finished.judgement.recovery.is_none() {
+        list.recovery(finished);
+    }
+    // On a slow link writes trickle through without a long stall. The late ones are then the worse news.
+    let counts = &impact.summary.counts;
+    let late_seconds = (counts.sent - counts.acknowledged_promptly.min(counts.sent))
+        / u64::from(scenario.workload.records_per_second.max(1));
+    let is_slow = Span::from_secs(late_seconds) > impact.write_outage() * 2;
+    // A brief failover must not push a long loss of the control plane out of the headline.
+    let is_control_plane = impact.longest_metadata_stall() > impact.write_outage() * 10;
+    if is_control_plane {
+        list.coordination();
+    }
+    list.availability(is_slow);
+    list.write_outages();
+    list.availability(!is_slow);
+    list.blocked_sends();
+    list.failed_sends();
+    list.split_brain();
+    if !is_control_plane {
+        list.coordination();
+    }
+    list.consumers();
+    list.all.extend(finished.mirrors.iter().filter_map(mirror));
+    list.good_news(finished);
+    list.all
+}
+
+struct Effects<'a> {
+    scenario: &'a Scenario,
+    deployment: Deployment,
+    impact: &'a Impact,
+    all: Vec<Effect>,
+}
+
+impl Effects<'_> {
+    fn add(&mut self, id: &'static str, degrades: bool, text: String) {
+        self.all.push(Effect { id, status: if degrades { Status::Degraded } else { Status::Pass }, text });
+    }
+
+    fn data_loss(&mut self) {
+        let (impact, lost) = (self.impact, self.impact.summary.lost);
+        if lost.records > 0 {
+            let (records, partitions) = (many(lost.records, "acknowledged record"), many(lost.partitions, "partition"));
+            self.add("lost-records", true, format!("{records} lost in {partitions}{}", self.clusters_with_loss()));
+        }
+        let readers: BTreeSet<String> = impact.skips.iter().map(|skip| skip.reader.name(&self.deployment)).collect();
+        if !readers.is_empty() {
+            let (readers, records) =
+                (names(readers.into_iter().collect(), "reader"), many(impact.skipped_records(), "record"));
+            self.add("skipped-records", true, format!("{readers} skipped {records} and never read them"));
+        }
+    }
+
+    /// Names the clusters that lost records, if there are several. A mirror may still hold copies.
+    fn clusters_with_loss(&self) -> String {
+        if self.scenario.others.is_empty() {
+            return String::new();
+        }
+        let clusters: BTreeSet<ClusterId> = self.impact.losses.iter().map(|loss| loss.cluster).collect();
+        let is_mirrored = self.scenario.mirrors.iter().any(|mirror| clusters.contains(&mirror.from));
+        let clusters =
+            names(clusters.iter().map(|id| self.deployment.cluster_name(*id).to_owned()).collect(), "cluster");
+        format!(
+            " of {clusters}{}",
+            if is_mirrored { " (its mirror may hold copies; `sim dr` measures the RPO)" } else { "" }
+        )
+    }
+
+    fn write_outages(&mut self) {
+        let impact = self.impact;
+        let idle = impact.longest_without_producer();
+        if idle > Span::ZERO {
+            self.add(
+                "no-producer",
+                idle > LONGEST_PASSING_OUTAGE,
+                format!("no producer was running for {}", outage(idle)),
+            );
+        }
+        let longest = impact.worst_stall().map_or(Span::ZERO, |stall| stall.duration());
+        // Producers share a line if they lost equally many partitions, for a similar time and on the same side of the threshold.
+        let mut alike: BTreeMap<_, (Vec<ProcessId>, Span)> = BTreeMap::new();
+        for (producer, Stalled { partitions: count, longest: worst, .. }) in by_producer(&impact.write_stalls) {
+            let cluster = self.deployment.process(producer).map(|process| process.cluster).unwrap_or_default();
+            let (producers, most) =
+                alike.entry((cluster, count, worst > LONGEST_PASSING_OUTAGE, worst * 2 >= longest)).or_default();
+            producers.push(producer);
+            *most = (*most).max(worst);
+        }
+        let mut alike: Vec<_> = alike.into_iter().collect();
+        alike.sort_by_key(|(_, (_, most))| std::cmp::Reverse(*most));
+        let first = self.all.len() - usize::from(idle > Span::ZERO);
+        for ((cluster, count, degrades, _), (producers, most)) in alike {
+            let all = self.scenario.seen_from(cluster).workload.all_partitions().count();
+            let partitions = match (count >= all, all) {
+                (true, 1) => "the only partition".to_owned(),
+                (true, _) => format!("any of {}", many(all as u64, "partition")),
+                (false, _) => format!("{} of {}", grouped(count as u64), many(all as u64, "partition")),
+            };
+            let who = self.producers(cluster, &producers);
+            let each = if producers.len() > 1 && count < all { "each " } else { "" };
+            let up_to = if count * producers.len() > 1 { "up to " } else { "" };
+            self.add(
+                "write-outage",
+                degrades,
+                format!("{who} could not write to {partitions} {each}for {up_to}{}", outage(most)),
+            );
+        }
+        if idle > Span::ZERO && idle < impact.write_outage() {
+            self.all[first..].rotate_left(1);
+        }
+    }
+
+    /// Names producers by their sites if they are all the producers there.
+    fn producers(&self, cluster: ClusterId, producers: &[ProcessId]) -> String {
+        let all = self.deployment.processes.iter();
+        let all = all.filter(|it| it.cluster == cluster && matches!(it.kind, ProcessKind::Producer { .. }));
+        let site = |host| self.scenario.topology.site_name_of(host);
+        let mut sites: Vec<&str> = Vec::new();
+        for process in all.clone().filter(|it| producers.contains(&it.id)) {
+            sites.extend((!sites.contains(&site(process.host))).then(|| site(process.host)));
+        }
+        let are_all = all.filter(|it| sites.contains(&site(it.host))).count() == producers.len();
+        if producers.len() > 1 && are_all && self.scenario.others.is_empty() {
+            return format!("producers in {}", names(sites.into_iter().map(str::to_owned).collect(), "site"));
+        }
+        names(producers.iter().map(|it| self.deployment.name(*it).to_owned()).collect(), "producer")
+    }
+
+    fn availability(&mut self, now: bool) {
+        let Some(overall) = self.impact.availability_ppm.filter(|share| now && *share < FULLY_AVAILABLE) else {
+            return;
+        };
+        let during = self.impact.summary.phases.iter().find(|phase| phase.phase == Phase::During);
+        // An absent or blocked producer sends nothing, so the share of the sent records would look better than it was.
+        let text =
+            match during.filter(|_| self.impact.no_producer.is_empty() && self.impact.blocked_producers.is_empty()) {
+                Some(during) => format!(
+                    "{} of writes were acknowledged within 1 s during the faults, {} over the run",
+                    percent(during.availability_ppm),
+                    percent(overall)
+                ),
+                None => format!("{} of the workload's writes were acknowledged within 1 s", percent(overall)),
+            };
+        self.add("availability", false, text);
+    }
+
+    fn blocked_sends(&mut self) {
+        let blocked = &self.impact.blocked_producers;
+        let mut totals: BTreeMap<ProcessId, Span> = BTreeMap::new();
+        blocked.iter().for_each(|it| *totals.entry(it.producer).or_default() += it.total);
+        let Some(longest) = totals.values().copied().max() else { return };
+        let (were, up_to) = if totals.len() == 1 { ("was", "") } else { ("were", "up to ") };
+        let who = names(totals.keys().map(|it| self.deployment.name(*it).to_owned()).collect(), "producer");
+        let unsent = many(blocked.iter().map(|it| it.unsent).sum(), "record");
+        let text =
+            format!("{who} {were} blocked in send() for {up_to}{} and could not hand over {unsent}", outage(longest));
+        self.add("blocked-sends", longest > LONGEST_PASSING_OUTAGE, text);
+    }
+
+    fn failed_sends(&mut self) {
+        let impact = self.impact;
+        let (failed, indeterminate) = (impact.failed_sends(), impact.indeterminate_sends.count());
+        if failed > 0 {
+            let mut errors = impact.rejected_sends.clone();
+            errors.merge(&impact.indeterminate_sends);
+            let open = match indeterminate {
+                0 => String::new(),
+                _ if indeterminate == failed => "; they may or may not be in the log".to_owned(),
+                _ => format!("; {} of them may or may not be in the log", grouped(indeterminate)),
+            };
+            let (failed, sent) = (grouped(failed), many(impact.summary.counts.sent, "send"));
+            self.add("failed-sends", true, format!("{failed} of {sent} failed ({errors}){open}"));
+        }
+        if impact.duplicates > 0 {
+            self.add("duplicates", false, format!("{} written twice (duplicates)", many(impact.duplicates, "record")));
+        }
+    }
+
+    fn split_brain(&mut self) {
+        if self.impact.split_brain > Span::ZERO {
+            let fenced = match self.impact.stale_controller_fenced {
+                Some(true) => "the stale one was fenced and changed nothing",
+                Some(false) => "the stale one was NOT fenced",
+                None => "fencing of the stale one could not be checked",
+            };
+            let length = about(self.impact.split_brain);
+            self.add("split-brain", true, format!("split brain: two controllers were active for {length}; {fenced}"));
+        }
+    }
+
+    fn coordination(&mut self) {
+        let impact = self.impact;
+        let gap = impact.summary.sessions.longest_gap;
+        if gap >= STALL {
+            self.add(
+                "zookeeper-outage",
+                false,
+                format!("an application could not write to ZooKeeper for {}", about(gap)),
+            );
+        }
+        if impact.failed_rebalances > 0 {
+            self.add(
+                "failed-rebalances",
+                false,
+                format!("{} failed", many(impact.failed_rebalances, "group rebalance")),
+            );
+        }
+        let stall = impact.longest_metadata_stall();
+        if stall > Span::ZERO {
+            let elections = match impact.failed_elections {
+                0 => String::new(),
+                failed => format!(" ({} failed)", many(failed, "election")),
+            };
+            self.add(
+                "metadata-stall",
+                false,
+                format!("no metadata could be committed for {}{elections}", about(stall)),
+            );
+        }
+        if impact.no_controller >= STALL {
+            self.add("no-controller", false, format!("no controller was active for {}", about(impact.no_controller)));
+        }
+    }
+
+    fn consumers(&mut self) {
+        let impact = self.impact;
+        if let Some(stall) = impact.worst_read_stall() {
+            let (reader, delay) = (stall.reader.name(&self.deployment), about(stall.delay));
+            let effect = format!("{reader} was up to {delay} behind acknowledged writes");
+            self.add("consumer-delay", false, effect);
+            // Late records are the worst news of a run in which little else happened.
+            if stall.delay > impact.write_outage().max(impact.longest_metadata_stall()) * 2
+                && impact.failed_rebalances == 0
+            {
+                self.all.rotate_right(1);
+            }
+        }
+        let down: BTreeSet<ProcessId> = impact.client_downtime.iter().map(|period| period.client).collect();
+        let longest = impact.client_downtime.iter().map(|period| period.until - period.from).max();
+        if let Some(longest) = longest.filter(|longest| *longest >= STALL) {
+            let (were, up_to) = if down.len() == 1 { ("was", "") } else { ("were", "up to ") };
+            let who = names(down.iter().map(|it| self.deployment.name(*it).to_owned()).collect(), "client");
+            self.add("client-downtime", false, format!("{who} {were} not running for {up_to}{}", about(longest)));
+        }
+    }
+
+    fn recovery(&mut self, finished: &Finished) {
+        let failed = finished.clusters.iter().filter(|(_, judgement)| judgement.recovery.is_none());
+        let subject = match names(failed.map(|(name, _)| name.clone()).collect(), "cluster") {
+            names if names.is_empty() => "the cluster".to_owned(),
+            names => format!("cluster {names}"),
+        };
+        match (finished.judgement.ended_early, finished.judgement.is_clean()) {
+            (true, false) => {
+                self.add("stopped", false, "the run stopped at the violation; all figures end there".to_owned());
+            }
+            (true, true) => self.add("not-recovered", true, format!("the run ended before {subject} had recovered")),
+            (false, _) => self.add("not-recovered", true, format!("{subject} did not recover")),
+        }
+    }
+
+    /// Statements of what did not go wrong. Each is made only if it was measured.
+    fn good_news(&mut self, finished: &Finished) {
+        let impact = self.impact;
+        if impact.summary.counts.sent == 0 {
+            let has_sessions = impact.summary.sessions.writes > 0;
+            let text = match has_sessions {
+                true => format!("{} to ZooKeeper acknowledged", many(impact.summary.sessions.acknowledged, "write")),
+                false => "no record was sent, so availability and durability were not measured".to_owned(),
+            };
+            self.add("no-records", false, text);
+        } else if impact.write_outage() == Span::ZERO && impact.failed_sends() == 0 {
+            self.add("no-outage", false, "no write stalled for 1 s or more".to_owned());
+        }
+        if impact.summary.counts.sent > 0 && impact.lost_records() == 0 && !finished.judgement.ended_early {
+            self.add("no-loss", false, "no acknowledged record was lost".to_owned());
+        }
+        if let Some(text) = recovered(&finished.judgement, self.scenario.faults.iter().any(Planned::is_permanent)) {
+            self.add("recovered", false, text);
+        }
+    }
+}
+
+/// The length of an outage. Rounding must not make one that degrades the run look like one that passes.
+fn outage(length: Span) -> String {
+    let is_just_above = length > LONGEST_PASSING_OUTAGE && about(length) == about(LONGEST_PASSING_OUTAGE);
+    if is_just_above { length.to_string() } else { about(length) }
+}
+
+fn recovered(judgement: &Judgement, is_permanent: bool) -> Option<String> {
+    judgement.recovered.healed?;
+    Some(match judgement.recovery? {
+        took if is_permanent => format!("the remaining cluster was stable {} after the last fault", about(took)),
+        Span::ZERO => "the cluster had already recovered when the last fault ended".to_owned(),
+        took => format!("the cluster recovered {} after the last fault ended", about(took)),
+    })
+}
+
+fn mirror(MirrorVerdict { name, figures, .. }: &MirrorVerdict) -> Option<Effect> {
+    let most = figures.lag.iter().map(|(_, lag)| lag.records).max()?;
+    let oldest = figures.lag.iter().map(|(_, lag)| lag.age).max().filter(|age| *age >= LATE)?;
+    let end = match figures.missing {
+        0 => "and caught up".to_owned(),
+        missing => format!("and {} had not been mirrored at the end", many(missing, "record")),
+    };
+    let text = format!("mirror {name} lagged by up to {} or {}, {end}", many(most, "record"), about(oldest));
+    Some(Effect { id: "mirror-lag", status: Status::Pass, text })
+}
+
+/// `a`, `a and b`, `a, b and c`, or `4 things`.
+pub(crate) fn names(mut names: Vec<String>, noun: &str) -> String {
+    if names.len() > MOST_NAMES {
+        return many(names.len() as u64, noun);
+    }
+    match names.pop() {
+        Some(last) if !names.is_empty() => format!("{} and {last}", names.join(", ")),
+        last => last.unwrap_or_default(),
+    }
+}

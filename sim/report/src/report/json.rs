@@ -1,0 +1,255 @@
+//! JSON Lines, as `docs/json-lines.md` describes them.
+
+use std::io::{self, Write};
+
+use faultline_analysis::story::figures::Summary;
+use faultline_analysis::story::names::Names;
+use faultline_analysis::verdict::judge::Judgement;
+use faultline_analysis::verdict::mirrors::MirrorVerdict;
+use faultline_analysis::verdict::recovery::Recovery;
+use faultline_engine::kernel::Observer;
+use faultline_invariants::{LawReport, Outcome, ServiceLevels};
+use faultline_run::run::Finished;
+use faultline_scenario::deployment::Deployment;
+use faultline_scenario::schedule::Schedule;
+use faultline_scenario::{Scenario, Seeds};
+use faultline_types::observation::{self, Observed};
+use faultline_types::time::{Instant, Span};
+use serde::Serialize;
+use serde_json::json;
+
+use super::answer::Answer;
+use super::mirrors;
+use super::outcome::Report;
+
+/// Version of the line format.
+const FORMAT: u32 = 1;
+
+/// Writes lines; the first error is kept, and nothing is written after it.
+pub struct JsonLines<W> {
+    out: W,
+    names: Names,
+    error: Option<io::Error>,
+}
+
+#[derive(Serialize)]
+struct Typed<'a, T> {
+    r#type: &'static str,
+    #[serde(flatten)]
+    fields: &'a T,
+}
+
+impl<W: Write> JsonLines<W> {
+    /// A writer of lines.
+    pub fn new(out: W) -> Self {
+        Self { out, names: Names::default(), error: None }
+    }
+
+    /// The `run` line. `warnings` are those of the cluster's settings.
+    pub fn run(
+        &mut self,
+        scenario: &Scenario,
+        deployment: &Deployment,
+        seeds: Seeds,
+        schedule: &Schedule,
+        warnings: &[String],
+    ) {
+        self.names = Names::new(deployment.processes.iter().map(|process| process.name.clone()));
+        let start = Instant::ZERO + scenario.phases.warm_up;
+        let processes: Vec<_> = deployment
+            .processes
+            .iter()
+            .map(|p| {
+                let host = scenario.topology.host_name(p.host);
+                json!({"id": p.id, "name": p.name, "host": host, "site": scenario.topology.site_name_of(p.host)})
+            })
+            .collect();
+        let faults: Vec<_> = schedule
+            .faults
+            .iter()
+            .map(|f| {
+                let duration = (!f.is_permanent()).then_some(f.duration);
+                json!({"fault": f.id, "at_ns": f.at, "for_ns": duration, "text": f.text(scenario)})
+            })
+            .collect();
+        self.line(&json!({
+            "type": "run",
+            "format": FORMAT,
+            "observations": observation::VERSION,
+            "build": crate::build_identity(),
+            "scenario": scenario.name,
+            "seed": seeds.faults,
+            "start_up_seed": seeds.start_up,
+            "warm_up_ns": scenario.phases.warm_up,
+            "faults_end_ns": start + schedule.end().max(scenario.phases.faults),
+            "processes": processes,
+            "schedule": faults,
+            "warnings": warnings,
+        }));
+    }
+
+    /// What one of several clusters came to: its figures, and the laws that were broken in it.
+    pub fn cluster(&mut self, name: &str, figures: &Summary, judgement: &Judgement) {
+        let mut line = figures_line(figures, judgement);
+        line["type"] = json!("cluster");
+        line["cluster"] = json!(name);
+        line["broken"] = json!(judgement.broken().map(|(law, _)| law).collect::<Vec<_>>());
+        self.line(&line);
+    }
+
+    /// What became of a mirror.
+    pub fn mirror(&mut self, mirror: &MirrorVerdict) {
+        self.line(&mirrors::json(mirror));
+    }
+
+    /// All lines after the observations: timeline, impact, summary, and those of [`Self::end`].
+    pub fn report(&mut self, finished: &Finished, report: &Report, replay: Option<&str>, exit: u8) {
+        let impact = &report.answer.impact;
+        report.timeline.iter().for_each(|line| self.typed("timeline", line));
+        impact.write_stalls.iter().for_each(|stall| self.typed("write_stall", stall));
+        impact.read_stalls.iter().for_each(|stall| self.typed("read_stall", stall));
+        impact.blocked_producers.iter().for_each(|blocked| self.typed("blocked_producer", blocked));
+        impact.client_downtime.iter().for_each(|period| self.typed("client_downtime", period));
+        impact.losses.iter().for_each(|loss| self.typed("loss", loss));
+        impact.skips.iter().for_each(|skip| self.typed("skip", skip));
+        for (summary, (name, judgement)) in impact.clusters.iter().zip(&finished.clusters) {
+            self.cluster(name, summary, judgement);
+        }
+        finished.mirrors.iter().for_each(|mirror| self.mirror(mirror));
+        self.typed("summary", &summary(&report.answer));
+        self.end(finished, &impact.summary, replay, exit);
+    }
+
+    /// The lines of invariants, expectations and figures, and the last line.
+    pub fn end(&mut self, finished: &Finished, figures: &Summary, replay: Option<&str>, exit: u8) {
+        for report in &finished.judgement.reports {
+            self.law(report);
+        }
+        for met in &finished.judgement.expectations {
+            self.line(&json!({
+                "type": "expectation",
+                "expectation": met.name,
+                "met": met.met,
+                "known": met.known,
+                "severity": met.severity.word(),
+                "since_ns": met.since,
+                "what": met.what,
+            }));
+        }
+        self.line(&figures_line(figures, &finished.judgement));
+        self.line(&json!({
+            "type": "end",
+            "at": finished.outcome.ended,
+            "events": finished.outcome.events,
+            "fingerprint": format!("{:016x}", finished.outcome.fingerprint),
+            "exit": exit,
+            "replay": replay,
+        }));
+    }
+
+    /// What was written, or why not.
+    ///
+    /// # Errors
+    /// The first error of the writer.
+    pub fn finish(mut self) -> io::Result<()> {
+        match self.error.take() {
+            Some(error) => Err(error),
+            None => self.out.flush(),
+        }
+    }
+
+    fn law(&mut self, report: &LawReport) {
+        let (outcome, violation) = match &report.outcome {
+            Outcome::Held => ("held", None),
+            Outcome::Broken(violation) => ("broken", Some(violation)),
+            Outcome::NotExercised => ("not_exercised", None),
+            Outcome::NotJudged(_) => ("not_judged", None),
+        };
+        let mut line = json!({
+            "type": "law",
+            "law": report.law.name(),
+            "source": report.source,
+            "outcome": outcome,
+            "judged": report.judged,
+            "permitted": report.permitted,
+            "notes": report.notes,
+            "longest_wait_ns": report.longest_wait,
+        });
+        if let Some(violation) = violation {
+            line["at"] = json!(violation.at);
+            line["process"] = json!(violation.process);
+            // Nobody is to blame for what does not come back.
+            line["who"] = json!(report.longest_wait.is_none().then(|| self.names.process(violation.process)));
+            line["what"] = json!(violation.what);
+            line["state"] = json!(violation.state);
+        }
+        self.line(&line);
+    }
+
+    fn typed(&mut self, r#type: &'static str, fields: &impl Serialize) {
+        self.line(&Typed { r#type, fields });
+    }
+
+    fn line(&mut self, value: &impl Serialize) {
+        if self.error.is_some() {
+            return;
+        }
+        let written = serde_json::to_writer(&mut self.out, value).map_err(io::Error::from);
+        self.error = written.and_then(|()| self.out.write_all(b"\n")).err();
+    }
+}
+
+/// The fields of the `summary` line.
+fn summary(answer: &Answer) -> serde_json::Value {
+    let impact = &answer.impact;
+    let mut line = json!(answer.metrics());
+    line["causes"] = json!(answer.causes.iter().chain(&answer.minor_causes).collect::<Vec<_>>());
+    line["effects"] = json!(answer.effects);
+    line["not_simulated"] = json!(answer.not_simulated);
+    line["rejected_sends"] = json!(impact.rejected_sends);
+    line["indeterminate_sends"] = json!(impact.indeterminate_sends);
+    line["no_producer_ns"] = json!(impact.longest_without_producer());
+    line["no_controller_ns"] = json!(impact.no_controller);
+    line["stale_controller_fenced"] = json!(impact.stale_controller_fenced);
+    line["metadata_stall_ns"] = json!(impact.longest_metadata_stall());
+    line["failed_elections"] = json!(impact.failed_elections);
+    line["failed_rebalances"] = json!(impact.failed_rebalances);
+    line
+}
+
+fn figures_line(figures: &Summary, judgement: &Judgement) -> serde_json::Value {
+    let [zero, one, more]: [Span; 3] = judgement.controllers;
+    json!({
+        "type": "figures",
+        "figures": figures,
+        "controllers_ns": {"none": zero, "one": one, "more": more},
+        "recovery_ns": judgement.recovery,
+        "recovered": recovered(&judgement.recovered),
+        "service": service(&judgement.service),
+    })
+}
+
+fn recovered(recovery: &Recovery) -> serde_json::Value {
+    let back: Vec<_> = recovery.back.iter().map(|(law, took)| json!({"law": law.name(), "after_ns": took})).collect();
+    json!({"healed_at": recovery.healed, "laws": back})
+}
+
+fn service(levels: &ServiceLevels) -> serde_json::Value {
+    json!({
+        "detect_ns": levels.detect,
+        "failovers": levels.failovers,
+        "never_recovered": levels.never_recovered,
+        "failover_ns": {"p50": levels.failover_p50, "p99": levels.failover_p99, "max": levels.failover_max},
+        "unavailable_ns": {"max": levels.unavailable_max, "sum": levels.unavailable_sum},
+        "replication_lag_ns": levels.replication_lag,
+        "under_replicated_ns": levels.under_replicated,
+        "under_min_isr_ns": levels.under_min_isr,
+        "stale_read_ns": {"max": levels.stale_read_max, "p99": levels.stale_read_p99},
+    })
+}
+
+impl<W: Write> Observer for JsonLines<W> {
+    fn observe(&mut self, seen: &Observed) {
+        self.typed("observation", seen);
+    }
+}

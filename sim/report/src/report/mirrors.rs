@@ -1,0 +1,107 @@
+//! How far mirrors were behind, second by second.
+
+use std::fmt::Write as _;
+
+use faultline_analysis::story::{about, many};
+use faultline_analysis::verdict::mirrors::MirrorVerdict;
+use faultline_invariants::{Heartbeats, Lag, MirrorFigures};
+use faultline_types::time::{Instant, Span};
+use serde_json::{Value, json};
+
+use super::text::moment;
+
+/// Columns of the chart: with what stands before it, a line of a terminal.
+const COLUMNS: usize = 60;
+const LEVELS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
+
+/// The section of the report.
+pub fn text(mirrors: &[MirrorVerdict], start: Instant) -> String {
+    let mut out = String::new();
+    for MirrorVerdict { name, figures, .. } in mirrors {
+        // Writing to a string cannot fail.
+        let _ = writeln!(out, "\nMirror {name}");
+        let copied = many(figures.copied, "record");
+        let _ = writeln!(out, "  mirrored         {copied}, {}", many(figures.duplicates, "duplicate"));
+        let _ =
+            writeln!(out, "  missing          {} that the source has acknowledged", many(figures.missing, "record"));
+        lag(&mut out, figures, start);
+        heartbeats(&mut out, &figures.heartbeats, start);
+    }
+    out
+}
+
+/// Silences that are worth a line: a fetch may wait for half a second, and a heartbeat for the next.
+const SILENCE: Span = Span::from_secs(5);
+
+fn heartbeats(out: &mut String, heartbeats: &Heartbeats, start: Instant) {
+    if let Some((since, silence)) = heartbeats.silence.filter(|(_, silence)| *silence >= SILENCE) {
+        let _ =
+            writeln!(out, "  heartbeats       none came for {}, from {} s on", about(silence), moment(since, start));
+    }
+}
+
+fn lag(out: &mut String, figures: &MirrorFigures, start: Instant) {
+    let Some((at, most)) = figures.lag.iter().max_by_key(|(_, lag)| lag.records) else { return };
+    let oldest = figures.lag.iter().map(|(_, lag)| lag.age).max().unwrap_or_default();
+    let median = median(&figures.lag);
+    let _ = writeln!(
+        out,
+        "  lag              {} in the median, at most {} (at {} s); the oldest waited {}",
+        many(median, "record"),
+        many(most.records, "record"),
+        moment(*at, start),
+        about(oldest),
+    );
+    if most.records > 0 {
+        let _ = writeln!(out, "                   {}", chart(&figures.lag, most.records));
+    }
+}
+
+fn median(lag: &[(Instant, Lag)]) -> u64 {
+    let mut records: Vec<u64> = lag.iter().map(|(_, lag)| lag.records).collect();
+    records.sort_unstable();
+    records.get(records.len() / 2).copied().unwrap_or(0)
+}
+
+/// The whole run as a line, each column the worst of its time; blank where nothing was missing.
+fn chart(lag: &[(Instant, Lag)], most: u64) -> String {
+    let level = |records: u64| match records {
+        0 => ' ',
+        _ => LEVELS[((records * LEVELS.len() as u64).div_ceil(most) as usize - 1).min(LEVELS.len() - 1)],
+    };
+    let worst = |part: &[(Instant, Lag)]| part.iter().map(|(_, lag)| lag.records).max().unwrap_or(0);
+    lag.chunks(lag.len().div_ceil(COLUMNS).max(1)).map(|part| level(worst(part))).collect()
+}
+
+/// The line for programs. `lag` has a triple for each second: when, how many records, how old the oldest.
+pub fn json(mirror: &MirrorVerdict) -> Value {
+    let MirrorVerdict { name, reports, figures } = mirror;
+    let broken = reports.iter().filter(|report| matches!(report.outcome, faultline_invariants::Outcome::Broken(_)));
+    json!({
+        "type": "mirror",
+        "mirror": name,
+        "copied": figures.copied,
+        "duplicates": figures.duplicates,
+        "missing": figures.missing,
+        "broken": broken.map(|report| report.name).collect::<Vec<_>>(),
+        "heartbeats": {
+            "last": figures.heartbeats.last,
+            "silence": figures.heartbeats.silence.map(|(since, silence)| json!([since, silence])),
+        },
+        "lag": figures.lag.iter().map(|(at, lag)| json!([at, lag.records, lag.age])).collect::<Vec<_>>(),
+    })
+}
+
+#[test]
+fn the_chart_shows_the_worst_of_each_part() {
+    let lag = |records: &[u64]| -> Vec<(Instant, Lag)> {
+        let at = |second| Instant::ZERO + Span::from_secs(second);
+        (0..).zip(records).map(|(second, records)| (at(second), Lag { records: *records, age: Span::ZERO })).collect()
+    };
+    assert_eq!(chart(&lag(&[0, 1, 4, 8, 0]), 8), " ▁▄█ ");
+    let mut long = vec![0; 600];
+    long[599] = 3;
+    let drawn = chart(&lag(&long), 3);
+    assert_eq!((drawn.chars().count(), drawn.trim_start()), (60, "█"));
+    assert_eq!(median(&lag(&[9, 0, 1])), 1);
+}

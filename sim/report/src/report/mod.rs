@@ -1,0 +1,23 @@
+//! Reports of a run. [`answer`] holds the verdict, effects and causes as data, and [`outcome`] collects it with the timeline.
+//! [`verdict`], [`text`], [`numbers`] and [`laws`] render it for people, and [`json`] for programs.
+
+pub mod answer;
+pub mod board;
+pub mod command;
+pub(crate) mod effects;
+pub mod findings;
+#[doc(hidden)]
+pub mod glance;
+pub mod json;
+pub mod laws;
+pub mod limits;
+pub mod mirrors;
+pub mod numbers;
+pub mod outcome;
+pub mod parts;
+pub mod plain;
+pub mod text;
+pub mod verdict;
+pub mod violations;
+
+pub use faultline_analysis::story::{figures, names, sessions, timeline};

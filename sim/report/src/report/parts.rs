@@ -1,0 +1,149 @@
+//! What came of a run in the six parts of a report: scenario, steps, expected, observed, cause, remedy.
+
+use std::fmt::Write as _;
+
+use faultline_analysis::impact::Cause;
+use faultline_analysis::story::about;
+use faultline_run::run::Finished;
+use faultline_scenario::Scenario;
+use faultline_scenario::schedule::{Schedule, Timed};
+use faultline_types::time::{Instant, Span};
+use serde_json::{Value, json};
+
+use super::answer::{Answer, Status};
+use super::text::{fault, members};
+use super::{verdict, violations};
+use crate::plan::Plan;
+
+/// So long after its end a fault is still named as what may have led to something.
+const AFTERMATH: Span = Span::from_secs(120);
+
+/// The parts, with the lines of each.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Parts([(&'static str, Vec<String>); 6]);
+
+impl Parts {
+    /// The parts of a finished run. `warnings` are those of the cluster's settings.
+    pub fn of(plan: &Plan, finished: &Finished, answer: &Answer, warnings: &[String]) -> Self {
+        let effects = answer.effects[1..].iter().map(|effect| effect.text.clone());
+        let not_simulated = answer.not_simulated.iter().map(|gap| format!("not simulated: {gap}"));
+        let observed = [verdict::headline(answer)].into_iter().chain(effects).chain(not_simulated).collect();
+        Self::assemble(plan, finished, observed, &answer.causes, warnings, answer.status == Status::Pass)
+    }
+
+    /// The same without a measured impact: `sentences` describe it instead.
+    #[doc(hidden)]
+    pub fn new(plan: &Plan, finished: &Finished, sentences: &[String], warnings: &[String]) -> Self {
+        let failures = violations::effects(finished).into_iter().map(|effect| effect.text);
+        let (observed, causes) =
+            (failures.chain(sentences.to_vec()).collect(), violations::causes(&plan.scenario, finished));
+        Self::assemble(plan, finished, observed, &causes, warnings, finished.judgement.is_clean())
+    }
+
+    fn assemble(
+        plan: &Plan,
+        finished: &Finished,
+        mut observed: Vec<String>,
+        causes: &[Cause],
+        warnings: &[String],
+        passed: bool,
+    ) -> Self {
+        let met = finished.judgement.expectations.iter().filter(|met| met.met);
+        observed.extend(met.map(|met| format!("met: {}", met.what)));
+        let Plan { scenario, seeds, schedule } = plan;
+        let mut what = vec![format!("{} (seed {seeds})", scenario.name)];
+        what.extend(scenario.description.lines().map(str::to_owned));
+        let clusters = scenario.cluster_ids().map(|id| scenario.seen_from(id));
+        what.extend(clusters.map(|one| match one.cluster_name.as_str() {
+            "" => members(&one.cluster),
+            name => format!("{name}: {}", members(&one.cluster)),
+        }));
+        Self([
+            ("scenario", what),
+            ("steps", steps(scenario, schedule)),
+            ("expected", expected(finished)),
+            ("observed", observed),
+            ("cause", cause(scenario, schedule, finished, causes)),
+            ("remedy", remedy(causes, warnings, passed)),
+        ])
+    }
+
+    /// For people.
+    pub fn text(&self) -> String {
+        let mut out = String::new();
+        for (part, lines) in &self.0 {
+            for (index, line) in lines.iter().enumerate() {
+                let _ = writeln!(out, "{:<9} {line}", if index == 0 { part } else { "" });
+            }
+        }
+        out
+    }
+
+    /// For programs: a list of texts under the name of each part.
+    pub fn json(&self) -> Value {
+        self.0.iter().map(|(part, lines)| ((*part).to_owned(), json!(lines))).collect()
+    }
+}
+
+fn steps(scenario: &Scenario, schedule: &Schedule) -> Vec<String> {
+    if schedule.faults.is_empty() {
+        return vec!["no faults".to_owned()];
+    }
+    schedule.faults.iter().map(|timed| fault(timed, scenario)).collect()
+}
+
+fn expected(finished: &Finished) -> Vec<String> {
+    let judged = finished.judgement.reports.iter().filter(|report| report.judged > 0).count();
+    let laws = format!("the invariants of Kafka and ZooKeeper hold ({judged} were checked)");
+    let own = finished.judgement.expectations.iter().map(|met| met.expected.clone());
+    [laws].into_iter().chain(own).collect()
+}
+
+fn cause(scenario: &Scenario, schedule: &Schedule, finished: &Finished, causes: &[Cause]) -> Vec<String> {
+    let mut lines: Vec<String> = causes.iter().map(|cause| cause.text.clone()).collect();
+    if let Some((report, violation)) = violations::in_order(&finished.judgement).first() {
+        lines.push(format!("{}: {}", report.name, before(violation.at, scenario, schedule, finished.start)));
+    }
+    for met in finished.judgement.expectations.iter().filter(|met| !met.met) {
+        let when = met.since.map(|since| before(since, scenario, schedule, finished.start));
+        let why = match when {
+            Some(when) => when,
+            None if !met.known => "nothing happened that it could measure".to_owned(),
+            None => "it adds up over the run".to_owned(),
+        };
+        lines.push(format!("{}: {why}", met.name));
+    }
+    let allowed = super::laws::allowed(&finished.judgement.reports).into_iter();
+    lines.extend(allowed.map(|(reason, _)| format!("allowed by the configuration: {reason}")));
+    if lines.is_empty() {
+        lines.push("no outage, loss or violation to explain".to_owned());
+    }
+    lines
+}
+
+/// What was wrong at a moment, or had been shortly before.
+fn before(at: Instant, scenario: &Scenario, schedule: &Schedule, start: Instant) -> String {
+    let begun = |timed: &&Timed| start + timed.at <= at;
+    let end = |timed: &Timed| start + timed.at + timed.duration;
+    let in_force: Vec<&Timed> = schedule.faults.iter().filter(begun).filter(|timed| end(timed) >= at).collect();
+    if !in_force.is_empty() {
+        let faults: Vec<String> = in_force
+            .iter()
+            .map(|timed| format!("{} had begun {} before", timed.text(scenario), about(at - (start + timed.at))))
+            .collect();
+        return faults.join("; ");
+    }
+    let last = schedule.faults.iter().filter(begun).max_by_key(|timed| end(timed));
+    match last.filter(|timed| at - end(timed) <= AFTERMATH) {
+        Some(timed) => format!("{} had ended {} before", timed.text(scenario), about(at - end(timed))),
+        None => "no fault was in force, nor had one been shortly before".to_owned(),
+    }
+}
+
+fn remedy(causes: &[Cause], warnings: &[String], passed: bool) -> Vec<String> {
+    if passed {
+        return vec!["none is needed".to_owned()];
+    }
+    let lines: Vec<String> = causes.iter().filter_map(|cause| cause.fix.clone()).chain(warnings.to_vec()).collect();
+    if lines.is_empty() { vec!["none is known for this cause; `sim audit` searches for one".to_owned()] } else { lines }
+}

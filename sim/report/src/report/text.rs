@@ -1,0 +1,269 @@
+//! Every line of a run that a person reads.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+use faultline_analysis::story::event::Event;
+use faultline_analysis::story::repeats::told_once;
+use faultline_analysis::story::timeline::Line;
+use faultline_analysis::story::{about, many};
+use faultline_record::record::Outcome;
+use faultline_run::run::Finished;
+use faultline_scenario::cluster::{Cluster, FIXED};
+use faultline_scenario::fault::Fault;
+use faultline_scenario::schedule::{Schedule, Timed};
+use faultline_scenario::topology::{Link, Topology};
+use faultline_scenario::{Scenario, Seeds};
+use faultline_types::defect::Defects;
+use faultline_types::observation::Observation;
+use faultline_types::time::{Instant, Span};
+
+use crate::report::command::command;
+
+/// More lines than this are cut in the middle: the beginning and the end of a story are what one reads first.
+const MOST_LINES: usize = 400;
+
+/// More defects than this are counted, not named.
+const MOST_DEFECTS: usize = 3;
+
+/// What was run, and what the seed decided before the first step.
+pub fn header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> String {
+    let mut out = String::new();
+    let _ = writeln!(out, "scenario   {} (seed {seeds})", scenario.name);
+    for line in scenario.description.lines() {
+        let _ = writeln!(out, "           {line}");
+    }
+    if scenario.cluster_name.is_empty() {
+        out.push_str(&cluster(scenario, &format!(", sites {}", scenario.topology.sites.join(", "))));
+    } else {
+        let _ = writeln!(out, "sites      {}", scenario.topology.sites.join(", "));
+        scenario.cluster_ids().for_each(|id| out.push_str(&cluster(&scenario.seen_from(id), "")));
+    }
+    out.push_str(&links(&scenario.topology));
+    let (warm_up, faults) = (about(scenario.phases.warm_up), about(scenario.phases.faults));
+    let _ = writeln!(out, "phases     {warm_up} of warm-up, {faults} of faults, then recovery and a final read");
+    if let (least, most) = scenario.broker_restart_time()
+        && most > Span::ZERO
+    {
+        let range = if least == most { about(most) } else { format!("{} to {}", about(least), about(most)) };
+        let who = if scenario.broker_start_up.is_some() { "a restarted broker" } else { "a server" };
+        let _ = writeln!(out, "start-up   {who} takes {range} to start");
+    } else if schedule.faults.iter().any(|timed| matches!(timed.fault, Fault::Restart { .. })) {
+        out.push_str(
+            "start-up   servers start instantly, so restarts look cheaper than they are; set `supervisor.start_up`\n",
+        );
+    }
+    if schedule.faults.is_empty() {
+        out.push_str("schedule   no faults\n");
+    }
+    for timed in &schedule.faults {
+        let _ = writeln!(out, "schedule   {}", fault(timed, scenario));
+    }
+    out
+}
+
+/// A fault of the schedule: `f0 at +10.000 for 40.000 s: cut london <-> frankfurt`.
+pub fn fault(timed: &Timed, scenario: &Scenario) -> String {
+    let at = moment(Instant::ZERO + timed.at, Instant::ZERO);
+    let lasts = match timed.duration {
+        Span::ZERO => String::new(),
+        _ if timed.is_permanent() => ", permanent".to_owned(),
+        duration => format!(" for {duration}"),
+    };
+    format!("{} at {at}{lasts}: {}", timed.id, timed.text(scenario))
+}
+
+/// What is between the sites; once where it is the same both ways.
+fn links(topology: &Topology) -> String {
+    let mut out = String::new();
+    let name = |site| topology.site_name(site);
+    for (index, link) in topology.links.iter().enumerate() {
+        let is_back = |other: &&Link| (other.from, other.to) == (link.to, link.from) && other.netem == link.netem;
+        if topology.links[..index].iter().any(|other| is_back(&other)) {
+            continue;
+        }
+        let way = if topology.links[index..].iter().any(|other| is_back(&other)) { "<->" } else { "->" };
+        let _ = writeln!(out, "link       {} {way} {}: {}", name(link.from), name(link.to), link.netem.text());
+    }
+    out
+}
+
+/// Who a cluster consists of, with the releases.
+pub fn members(cluster: &Cluster) -> String {
+    let kafka = match cluster.kafka.brokers.len() {
+        0 => "no Kafka".to_owned(),
+        brokers => format!(
+            "{} ({})",
+            many(brokers as u64, "broker"),
+            release("Kafka", &cluster.kafka.version, cluster.kafka.defects)
+        ),
+    };
+    let metadata = match &cluster.kafka.quorum {
+        Some(quorum) => format!("{} (KRaft)", many(quorum.controllers.len() as u64, "controller")),
+        None => {
+            let servers = many(cluster.zookeeper.servers.len() as u64, "ZooKeeper server");
+            format!("{servers} ({})", release("ZooKeeper", &cluster.zookeeper.version, cluster.zookeeper.defects))
+        }
+    };
+    format!("{kafka}, {metadata}")
+}
+
+/// A cluster with its clients, and in what it differs from a repaired one. `sites` ends the first line.
+fn cluster(scenario: &Scenario, sites: &str) -> String {
+    let mut out = String::new();
+    let cluster = &scenario.cluster;
+    let name = &scenario.cluster_name;
+    let name = if name.is_empty() { String::new() } else { format!("{name}: ") };
+    let _ = writeln!(out, "cluster    {name}{}{sites}", members(cluster));
+    out.push_str(&workload(scenario));
+    let defects: Vec<_> = cluster.kafka.defects.union(cluster.zookeeper.defects).iter().map(|d| d.word()).collect();
+    match defects.len() {
+        0 => {}
+        1..=MOST_DEFECTS => {
+            let _ = writeln!(out, "defects    {}", defects.join(", "));
+        }
+        all => {
+            let (some, more) = (defects[..MOST_DEFECTS].join(", "), all - MOST_DEFECTS);
+            let _ = writeln!(out, "defects    {some} and {more} more that these releases have: see `sim defects list`");
+        }
+    }
+    out
+}
+
+fn release(of: &str, version: &str, defects: Defects) -> String {
+    match (version, defects.iter().count()) {
+        (FIXED, 0) => format!("{of} without known bugs"),
+        (FIXED, count) => format!("{of} with {} enabled", many(count as u64, "known bug")),
+        _ => format!("{of} {version}"),
+    }
+}
+
+fn workload(scenario: &Scenario) -> String {
+    let mut out = String::new();
+    let workload = &scenario.workload;
+    if scenario.cluster.has_kafka() {
+        let _ = writeln!(
+            out,
+            "workload   {} x {}, RF {}, min ISR {}, acks {}, {}/s of {} bytes",
+            many(workload.topics.into(), "topic"),
+            many(workload.partitions.into(), "partition"),
+            workload.replication_factor,
+            faultline_analysis::verdict::judge::min_isr(scenario),
+            faultline_analysis::verdict::judge::acks_word(scenario),
+            many(workload.records_per_second.into(), "record"),
+            workload.record_size,
+        );
+    }
+    for group in &workload.sessions {
+        let config = &group.config;
+        let _ = writeln!(
+            out,
+            "workload   {} of {} at {} over {}, a write every {}",
+            many(group.count.into(), "ZooKeeper session"),
+            about(config.session_timeout),
+            scenario.topology.host_name(group.host),
+            many(config.servers.len() as u64, "server"),
+            about(config.pause),
+        );
+    }
+    out
+}
+
+/// The story, with what repeats told once. Of the start-up only who came to lead.
+pub fn timeline(lines: &[Line], start: Instant) -> String {
+    let mut out = String::from("\nTimeline (in seconds from the end of the warm-up)\n");
+    let (starting, story) = lines.split_at(lines.partition_point(|line| line.at < start));
+    in_office(starting).into_iter().for_each(|line| write_line(&mut out, line, start));
+    let story = told_once(story);
+    let (first, last) = match story.len() {
+        0..=MOST_LINES => (&story[..], &[][..]),
+        all => (&story[..MOST_LINES / 2], &story[all - MOST_LINES / 2..]),
+    };
+    first.iter().for_each(|line| write_line(&mut out, line, start));
+    if !last.is_empty() {
+        let _ = writeln!(out, "  ... {} lines left out (see --format json) ...", story.len() - MOST_LINES);
+    }
+    last.iter().for_each(|line| write_line(&mut out, line, start));
+    if story.is_empty() {
+        let _ = writeln!(out, "  {:>10}  no events", "");
+    }
+    out
+}
+
+/// The last ZooKeeper leader and controller of the warm-up, in each cluster.
+fn in_office(starting: &[Line]) -> Vec<&Line> {
+    let mut newest = BTreeMap::new();
+    for line in starting {
+        // Real hosts show a controller's election, but not the end of its takeover.
+        if let Event::Observed {
+            observation:
+                Observation::ZkRole { .. } | Observation::ControllerBegin { .. } | Observation::ControllerReady { .. },
+            ..
+        }
+        | Event::Controllers { elected: Some(_), .. } = line.event
+        {
+            // The text starts with the process, whose name starts with its cluster's.
+            let cluster =
+                line.text.split(' ').next().and_then(|name| name.rsplit_once('.')).map(|(cluster, _)| cluster);
+            newest.insert((cluster, line.topic), line);
+        }
+    }
+    let mut lines: Vec<&Line> = newest.into_values().collect();
+    lines.sort_by_key(|line| line.at);
+    lines
+}
+
+#[test]
+fn the_warm_up_shows_the_last_leader_of_each_cluster() {
+    use faultline_types::id::{ProcessId, Zxid};
+    let names = faultline_analysis::story::names::Names::new(["a.zk1", "b.zk3", "a.zk2"].map(str::to_owned));
+    let line = |(process, epoch)| {
+        let observation =
+            Observation::ZkRole { role: faultline_types::observation::ZkRole::Leading, epoch, last_zxid: Zxid::ZERO };
+        Line::new(Instant::ZERO, Event::Observed { process: ProcessId(process), observation }, &names)
+    };
+    let lines = [(0, 1), (1, 1), (2, 2)].map(line);
+    let shown: Vec<&str> = in_office(&lines).iter().map(|line| &*line.text).collect();
+    assert_eq!(shown, ["a.zk2 leads the ensemble, epoch 2", "b.zk3 leads the ensemble, epoch 1"]);
+}
+
+fn write_line(out: &mut String, line: &Line, start: Instant) {
+    let lasted = line.until - line.at;
+    let lasted = if lasted >= Span::from_ms(50) { format!(" (within {})", about(lasted)) } else { String::new() };
+    let _ = writeln!(out, "  {:>10}  {:<10} {}{lasted}", moment(line.at, start), line.topic, line.text);
+}
+
+/// A moment relative to the end of the start-up.
+pub fn moment(at: Instant, start: Instant) -> String {
+    let (sign, span) = if at >= start { ('+', at - start) } else { ('-', start - at) };
+    format!("{sign}{}.{:03}", span.as_ns() / 1_000_000_000, span.as_ms() % 1_000)
+}
+
+/// The last lines: the fingerprint, and what to type next. `again` is the command that gives the same run, `page` that which draws it,
+/// `replay` the file of one that failed.
+pub fn next(finished: &Finished, again: &str, page: &str, replay: Option<&str>) -> String {
+    let mut out = String::new();
+    let Outcome { fingerprint, events, ended, .. } = &finished.outcome;
+    let lasted = about(*ended - Instant::ZERO);
+    let _ = writeln!(out, "\nfingerprint {fingerprint:016x} over {}, {lasted} of virtual time", many(*events, "event"));
+    out.push_str("\nWhat next\n");
+    let mut row = |what: &str, command: &str| out.push_str(&next_step(what, command));
+    if finished.judgement.is_clean() {
+        row("look at it", page);
+        return out;
+    }
+    if let Some(file) = replay {
+        row("look at it", &command(["report", file]));
+        row("trace the cause", &command(["explain", file]));
+        row("make it small", &command(["shrink", file]));
+        row("step through it", &command(["replay", file, "--step"]));
+        row("how likely", &command(["odds", file]));
+    }
+    row("run it again", again);
+    out
+}
+
+/// A row of the section on what to type next.
+pub fn next_step(what: &str, command: &str) -> String {
+    format!("  {what:<16} {command}\n")
+}

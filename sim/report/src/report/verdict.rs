@@ -1,0 +1,125 @@
+//! The first lines of a report: the verdict, the effects, the causes, and what was checked.
+
+use std::fmt::Write as _;
+
+use faultline_analysis::story::{about, many};
+use faultline_analysis::verdict::expectations::Met;
+use faultline_analysis::verdict::judge::Judgement;
+use faultline_invariants::{LawReport, Outcome};
+use faultline_run::run::Finished;
+use faultline_scenario::expect::Severity;
+
+use super::answer::{Answer, Status};
+use super::violations;
+
+/// More invariants than this are counted, not named.
+const MOST_NAMED: usize = 4;
+/// More causes than this are left to `--verbose`.
+const MOST_CAUSES: usize = 5;
+/// Width of the labels.
+const LABEL: usize = 10;
+
+/// The first line: the status and the worst effect.
+pub fn headline(answer: &Answer) -> String {
+    format!("{}  {}", answer.status, answer.headline())
+}
+
+/// The verdict with its effects, causes and checks. `verbose` adds the minor causes.
+pub fn text(answer: &Answer, judgement: &Judgement, verbose: bool) -> String {
+    let mut out = headline(answer) + "\n";
+    let violated = violations::in_order(judgement);
+    if let [(report, first), later @ ..] = &violated[..] {
+        rows(&mut out, "Invariant", [format!("{} ({})", report.law.says(), report.source)]);
+        rows(&mut out, "State", [first.state.clone()]);
+        if let Some((_, last)) = later.last() {
+            let when = if last.at == first.at {
+                "at the same moment".to_owned()
+            } else {
+                format!("within {}", about(last.at - first.at))
+            };
+            let (count, names) = (many(later.len() as u64, "more invariant"), named(later.iter().map(|(it, _)| *it)));
+            rows(&mut out, "Then", [format!("{count} violated {when}, mostly as a consequence: {names}")]);
+        }
+    }
+    rows(&mut out, "Impact", answer.effects[1..].iter().map(|effect| effect.text.clone()));
+    out.push_str(&causes(answer, verbose));
+    rows(&mut out, "Not simulated", answer.not_simulated.iter().cloned());
+    rows(&mut out, "Checks", checks(judgement));
+    out
+}
+
+/// The rows with the causes and their usual remedies.
+pub fn causes(answer: &Answer, verbose: bool) -> String {
+    let mut out = String::new();
+    let all = answer.causes.iter().chain(&answer.minor_causes);
+    let shown: Vec<_> = if verbose { all.collect() } else { answer.causes.iter().take(MOST_CAUSES).collect() };
+    let hidden = answer.causes.len().saturating_sub(shown.len());
+    shown.iter().for_each(|cause| rows(&mut out, "Cause", [cause.text.clone()]));
+    rows(&mut out, "", (hidden > 0).then(|| format!("--verbose lists {}.", many(hidden as u64, "more cause"))));
+    let mut fixes: Vec<String> = Vec::new();
+    for fix in shown.iter().filter(|_| answer.status != Status::Pass).filter_map(|cause| cause.fix.as_ref()) {
+        fixes.extend((!fixes.contains(fix)).then(|| fix.clone()));
+    }
+    rows(&mut out, "Fix", fixes);
+    out
+}
+
+/// Lines under one label.
+pub fn rows(out: &mut String, label: &str, lines: impl IntoIterator<Item = String>) {
+    for (index, line) in lines.into_iter().enumerate() {
+        let label = if index == 0 { label } else { "" };
+        let width = if label.len() < LABEL { LABEL } else { label.len() + 1 };
+        let _ = writeln!(out, "  {label:<width$} {line}");
+    }
+}
+
+/// Summarises which invariants and expectations were checked.
+pub(crate) fn checks(judgement: &Judgement) -> Vec<String> {
+    let reports = || judgement.reports.iter();
+    let passed = reports().filter(|it| it.outcome == Outcome::Held && it.permitted == 0).count();
+    let mut counts = vec![format!("{} passed", many(passed as u64, "invariant"))];
+    let unchecked = reports().filter(|it| matches!(it.outcome, Outcome::NotJudged(_))).count();
+    counts.extend((unchecked > 0).then(|| format!("{unchecked} could not be checked")));
+    let (met, all) = (judgement.expectations.iter().filter(|met| met.met).count(), judgement.expectations.len());
+    counts.extend((all > 0).then(|| format!("{met} of {} met", many(all as u64, "expectation"))));
+    let allowed: Vec<&LawReport> = reports().filter(|it| it.permitted > 0).collect();
+    let allowed = (!allowed.is_empty()).then(|| {
+        let count = many(allowed.len() as u64, "invariant");
+        format!("{count} violated in a way that the configuration allows: {}", named(allowed.into_iter()))
+    });
+    [counts.join("; ")].into_iter().chain(allowed).collect()
+}
+
+fn named<'a>(reports: impl ExactSizeIterator<Item = &'a LawReport>) -> String {
+    let more = if reports.len() > MOST_NAMED { ", ..." } else { "" };
+    reports.take(MOST_NAMED).map(|report| report.name).collect::<Vec<_>>().join(", ") + more
+}
+
+/// The violations of a run, followed by `sentences`. It has no status, since that needs the impact: prefer [`text`].
+#[doc(hidden)]
+pub fn verdict(finished: &Finished, sentences: &[String]) -> String {
+    let failures = violations::effects(finished).into_iter().map(|effect| format!("{}\n", effect.text));
+    failures.chain(sentences.iter().map(|sentence| format!("  {sentence}\n"))).collect()
+}
+
+/// The outcome of an expectation, in a word.
+pub(super) fn word(met: &Met) -> &'static str {
+    match (met.met, met.known, met.severity) {
+        (true, ..) => "met",
+        (false, false, _) => "UNKNOWN",
+        (false, true, Severity::Critical) => "NOT MET",
+        (false, true, Severity::Warning) => "WARNING",
+    }
+}
+
+/// The table of the scenario's expectations.
+pub fn expectations(judgement: &Judgement) -> String {
+    if judgement.expectations.is_empty() {
+        return String::new();
+    }
+    let mut out = String::from("\nExpectations of the scenario\n");
+    for met in &judgement.expectations {
+        let _ = writeln!(out, "  {:<8} {}", word(met), met.what);
+    }
+    out
+}

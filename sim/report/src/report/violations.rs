@@ -1,0 +1,117 @@
+//! Violated invariants and expectations as effects, with their causes.
+
+use faultline_analysis::impact::{Cause, CauseId, Symptom};
+use faultline_analysis::verdict::expectations::Met;
+use faultline_analysis::verdict::judge::Judgement;
+use faultline_invariants::{LawReport, Outcome, Violation};
+use faultline_run::run::Finished;
+use faultline_scenario::Scenario;
+use faultline_types::defect::{Defect, Defects};
+use faultline_types::time::Instant;
+
+use super::answer::{Effect, Status};
+use super::laws::allowed;
+use super::text::moment;
+
+/// More candidate bugs than this are counted, not named.
+const MOST_DEFECTS: usize = 3;
+
+/// The violations of a run, the earliest first. Of those at one moment, the first in the catalogue is the plainest.
+pub(crate) fn in_order(judgement: &Judgement) -> Vec<(&LawReport, &Violation)> {
+    let violated = judgement.reports.iter().filter_map(|report| match &report.outcome {
+        Outcome::Broken(violation) => Some((report, violation)),
+        _ => None,
+    });
+    let mut violated: Vec<_> = violated.collect();
+    violated.sort_by_key(|(_, violation)| violation.at);
+    violated
+}
+
+/// `R-ACK-RULE violated at +7.006 s: ...`, with the time counted from `start`, the end of the warm-up.
+pub fn violated(invariant: &str, at: Instant, start: Instant, what: &str) -> String {
+    match faultline_invariants::Law::named(invariant) {
+        Some(law) => format!("{} violated at {} s: {what}", law.label(), moment(at, start)),
+        None if invariant.starts_with("--") => what.to_owned(),
+        None if invariant == faultline_run::guard::PANIC => format!("{invariant} at {} s: {what}", moment(at, start)),
+        None => format!("expectation not met: {what}"),
+    }
+}
+
+/// The first violation, and every expectation that was not met.
+pub(super) fn effects(finished: &Finished) -> Vec<Effect> {
+    let judgement = &finished.judgement;
+    let invariant = in_order(judgement).first().map(|(report, first)| Effect {
+        id: "invariant",
+        status: Status::Fail,
+        text: violated(report.name, first.at, finished.start, &first.what),
+    });
+    let expectation = |met: &Met| {
+        let (status, label) = match (met.fails(), met.known) {
+            (true, true) => (Status::Fail, "expectation not met"),
+            (true, false) => (Status::Fail, "expectation not measurable"),
+            (false, true) => (Status::Pass, "warning, expectation not met"),
+            (false, false) => (Status::Pass, "warning, expectation not measurable"),
+        };
+        Effect { id: "expectation", status, text: format!("{label}: {}", met.what) }
+    };
+    invariant.into_iter().chain(judgement.expectations.iter().filter(|met| !met.met).map(expectation)).collect()
+}
+
+/// Causes of the first violation and of a missing recovery.
+pub(super) fn causes(scenario: &Scenario, finished: &Finished) -> Vec<Cause> {
+    let judgement = &finished.judgement;
+    let first = in_order(judgement).first().map(|(report, violation)| (report.name, violation.at));
+    let mut causes = Vec::new();
+    if let Some((invariant, at)) = first {
+        causes.push(known_defect(invariant, at, judgement.defects).unwrap_or_else(|| {
+            let text = format!(
+                "No known bug of the simulated versions violates {invariant} in {}; `sim explain` traces the events that led to it.",
+                scenario.name
+            );
+            Cause::new(CauseId::Violation, Symptom::Violation, at, text)
+        }));
+    }
+    let is_liveness = |report: &&LawReport| report.longest_wait.is_some();
+    let has_violated_liveness = in_order(judgement).iter().any(|(report, _)| is_liveness(report));
+    if judgement.recovery.is_none() && !judgement.ended_early && !has_violated_liveness {
+        let liveness: Vec<LawReport> = judgement.reports.iter().filter(is_liveness).cloned().collect();
+        let text = match allowed(&liveness).first() {
+            Some((reason, _)) => format!("The cluster cannot recover without an operator ({reason})."),
+            None => "The cluster was not serving and fully replicated when the recovery phase ended.".to_owned(),
+        };
+        causes.push(Cause::new(CauseId::NotRecovered, Symptom::NoRecovery, finished.outcome.ended, text));
+    }
+    causes
+}
+
+/// The bugs among `defects` that are known to violate an invariant.
+pub fn suspects(invariant: &str, defects: Defects) -> Vec<Defect> {
+    let id = faultline_invariants::Law::named(invariant).map_or(invariant, |law| law.name());
+    defects.iter().filter(|defect| defect.facts().laws.contains(&id)).collect()
+}
+
+/// The cause that names the bugs among `defects` that are known to violate an invariant; `None` if there is none.
+pub fn known_defect(invariant: &str, at: Instant, defects: Defects) -> Option<Cause> {
+    let suspects = suspects(invariant, defects);
+    let named = |defect: &Defect| format!("{} ({})", defect.word(), defect.ticket());
+    let mut names: Vec<String> = suspects.iter().take(MOST_DEFECTS).map(named).collect();
+    names.extend((suspects.len() > MOST_DEFECTS).then(|| format!("{} more", suspects.len() - MOST_DEFECTS)));
+    let text = match &suspects[..] {
+        [] => return None,
+        [_] => format!("Known bug {} is enabled in this run and violates {invariant}.", names[0]),
+        _ => format!(
+            "Known bugs that violate {invariant} are enabled in this run: {}. `sim explain` finds the one.",
+            names.join(", ")
+        ),
+    };
+    let fixes: Vec<String> = suspects.iter().take(MOST_DEFECTS).map(|defect| fix(*defect)).collect();
+    Some(Cause::new(CauseId::KnownDefect, Symptom::Violation, at, text).with_fix(fixes.join(" ")))
+}
+
+/// The versions that fix a bug, as a sentence.
+pub fn fix(defect: Defect) -> String {
+    match defect.facts().fixed_in {
+        "never" => format!("No release fixes {} yet.", defect.word()),
+        releases => format!("Upgrade: {} is fixed in {releases}.", defect.word()),
+    }
+}

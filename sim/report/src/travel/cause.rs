@@ -1,0 +1,201 @@
+//! What led to a breach: back from the step on which it came about, along what triggered what.
+//!
+//! A step is an input that a process handled. It was triggered by whoever sent the message, set the timer or asked for the disk; that
+//! step again by another, and so on until a process started. Most of such a chain goes round in circles, as a follower fetches and
+//! fetches again: of steps that say the same between the same two, the last is kept.
+//!
+//! The run goes on twice: once to know who triggered whom, and once more to put the few steps that count into words.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
+
+use faultline_analysis::verdict::losses::Losses;
+use faultline_engine::kernel::trace::What;
+use faultline_run::run::Run;
+use faultline_types::id::ProcessId;
+use faultline_types::observation::Observed;
+use faultline_types::process::{Effect, Input, Payload};
+use faultline_types::time::Instant;
+
+use super::post::Post;
+use super::tape::NodeNoted;
+use super::words;
+
+/// Of a longer chain only the end is followed.
+const LONGEST: usize = 20_000;
+
+/// A step of the chain.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Link {
+    /// When.
+    pub at: Instant,
+    /// When it was triggered: when the message was sent, or the timer set.
+    pub since: Instant,
+    /// Who handled the input.
+    pub process: ProcessId,
+    /// Who had sent it, if it was a message.
+    pub from: Option<ProcessId>,
+    /// What it was.
+    pub what: String,
+}
+
+/// What chains are looked for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Breach {
+    /// A broken law; where no step breaks one, the loss of an acknowledged record.
+    Law,
+    /// The loss of an acknowledged record. Nothing is looked at after it.
+    Loss,
+}
+
+/// The chain that ends where this happens for the first time, from where the `run` stands now. Empty where no step does it, as when a law is
+/// judged by the clock or at the end.
+pub fn of_breach(run: Run, breach: Breach) -> Vec<Link> {
+    let chain = Steps::up_to(breach, run.clone()).chain();
+    links(run, &chain)
+}
+
+/// Who triggered each step, by the number of the step.
+#[derive(Default)]
+struct Steps {
+    trigger: Vec<Option<u32>>,
+    /// The step of each process that is under way.
+    current: BTreeMap<ProcessId, u32>,
+    sent: Post<u32>,
+    /// Timers, disk requests and connection attempts, by the process's number for them.
+    asked: BTreeMap<(ProcessId, Asked), u32>,
+    /// Who dials whom.
+    dialled: BTreeMap<(ProcessId, ProcessId), u32>,
+    breach: Option<u32>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Asked {
+    Timer(u64),
+    Disk(u64),
+    Connection(u64),
+}
+
+impl Steps {
+    fn up_to(breach: Breach, mut run: Run) -> Self {
+        let mut steps = Self::default();
+        let mut losses = Losses::default();
+        run.simulation_mut().start_trace();
+        let mut lost = false;
+        while run.step_until(Instant::MAX, &mut |seen: &Observed| lost |= losses.observe(seen).is_some(), &mut |_| {
+            ControlFlow::Continue(())
+        }) {
+            let before = steps.trigger.len();
+            for noted in run.simulation_mut().take_trace() {
+                steps.take(&noted, &run);
+            }
+            // What the clock or a fault does is no step.
+            let step = (steps.trigger.len() > before).then(|| steps.trigger.len() as u32 - 1);
+            if run.is_broken() {
+                steps.breach = step;
+                break;
+            }
+            if std::mem::take(&mut lost) && steps.breach.is_none() {
+                steps.breach = step;
+                if breach == Breach::Loss {
+                    break;
+                }
+            }
+        }
+        steps
+    }
+
+    fn take(&mut self, noted: &NodeNoted, run: &Run) {
+        let me = noted.process;
+        match &noted.what {
+            What::Input(input) => {
+                let trigger = self.trigger_of(me, input, run);
+                self.current.insert(me, self.trigger.len() as u32);
+                self.trigger.push(trigger);
+            }
+            What::Effect(effect) => {
+                if let Some(step) = self.current.get(&me).copied() {
+                    self.ask(me, step, effect, run);
+                }
+            }
+            What::Observed(_) => {}
+        }
+    }
+
+    fn trigger_of<M: Payload, T>(&mut self, me: ProcessId, input: &Input<M, T>, run: &Run) -> Option<u32> {
+        match input {
+            Input::Message { conn, message } => {
+                let from = run.simulation().peer(me, *conn)?;
+                self.sent.arrive(from, me, message)
+            }
+            Input::Datagram { from, message } => self.sent.arrive(*from, me, message),
+            Input::Timer { id, .. } => self.asked.remove(&(me, Asked::Timer(id.0))),
+            Input::Disk { token, .. } => self.asked.remove(&(me, Asked::Disk(token.0))),
+            Input::Opened { conn } => self.asked.remove(&(me, Asked::Connection(conn.0.into()))),
+            Input::Accepted { peer, .. } => self.dialled.get(&(*peer, me)).copied(),
+            Input::Start | Input::Terminate | Input::Closed { .. } => None,
+        }
+    }
+
+    fn ask<M: Payload, T>(&mut self, me: ProcessId, step: u32, effect: &Effect<M, T>, run: &Run) {
+        match effect {
+            Effect::Send { conn, message } => {
+                if let Some(to) = run.simulation().peer(me, *conn) {
+                    self.sent.send(me, to, message, step);
+                }
+            }
+            Effect::SendDatagram { to, message } => self.sent.send(me, *to, message, step),
+            Effect::SetTimer { id, .. } => {
+                self.asked.insert((me, Asked::Timer(id.0)), step);
+            }
+            Effect::Fsync(token) | Effect::Read { token, .. } => {
+                self.asked.insert((me, Asked::Disk(token.0)), step);
+            }
+            Effect::Connect { conn, to } => {
+                self.asked.insert((me, Asked::Connection(conn.0.into())), step);
+                self.dialled.insert((me, to.process), step);
+            }
+            _ => {}
+        }
+    }
+
+    /// The steps that led to the breach, the first one first.
+    fn chain(&self) -> Vec<u32> {
+        let next = |step: &u32| self.trigger[*step as usize];
+        let mut chain: Vec<u32> = std::iter::successors(self.breach, next).take(LONGEST).collect();
+        chain.reverse();
+        chain
+    }
+}
+
+/// Puts these steps into words, those left out that come again later.
+fn links(mut run: Run, chain: &[u32]) -> Vec<Link> {
+    let mut links = Vec::new();
+    let mut wanted = chain.iter().copied().peekable();
+    let mut step = 0;
+    let mut since = Instant::ZERO;
+    run.simulation_mut().start_trace();
+    while wanted.peek().is_some()
+        && run.step_until(Instant::MAX, &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()))
+    {
+        for noted in run.simulation_mut().take_trace() {
+            let What::Input(input) = &noted.what else { continue };
+            if wanted.next_if_eq(&step).is_some() {
+                let from = match input {
+                    Input::Message { conn, .. } => run.simulation().peer(noted.process, *conn),
+                    Input::Datagram { from, .. } => Some(*from),
+                    _ => None,
+                };
+                let what = words::trigger(input);
+                links.push(Link { at: noted.at, since, process: noted.process, from, what });
+                since = noted.at;
+            }
+            step += 1;
+        }
+    }
+    let mut seen = BTreeSet::new();
+    links.reverse();
+    links.retain(|link| seen.insert((link.process, link.from, link.what.clone())));
+    links.reverse();
+    links
+}

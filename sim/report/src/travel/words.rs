@@ -1,0 +1,126 @@
+//! What happened, in a line.
+
+use std::fmt::Debug;
+
+use faultline_engine::kernel::trace::{Noted, What};
+use faultline_run::run::Run;
+use faultline_types::id::{ConnId, ProcessId};
+use faultline_types::observation::Observation;
+use faultline_types::process::{Effect, Input};
+
+use crate::report::plain::{plain, spaced};
+
+/// Longer texts are cut: some messages carry a whole cluster's metadata.
+const LONGEST: usize = 240;
+
+/// Who is who.
+pub trait Names {
+    /// What a process is called.
+    fn process(&self, process: ProcessId) -> String;
+
+    /// Who is at the other end of a connection that `process` knows by this id, if it still stands.
+    fn peer(&self, process: ProcessId, conn: ConnId) -> Option<ProcessId>;
+}
+
+impl Names for Run {
+    fn process(&self, process: ProcessId) -> String {
+        self.deployment().name(process).to_owned()
+    }
+
+    fn peer(&self, process: ProcessId, conn: ConnId) -> Option<ProcessId> {
+        self.simulation().peer(process, conn)
+    }
+}
+
+/// What happened to a process, after its name: `<-` came to it, `->` is what it asked for, `!` could be seen of it.
+pub fn noted<M: Debug, T: Debug>(noted: &Noted<M, T>, names: &impl Names) -> String {
+    let name = names.process(noted.process);
+    let peer = |conn: &ConnId| {
+        let peer = names.peer(noted.process, *conn);
+        peer.map_or_else(|| format!("connection {}", conn.0), |peer| names.process(peer))
+    };
+    shortened(match &noted.what {
+        What::Input(input) => format!("{name} <- {}", came(input, names, peer)),
+        What::Effect(effect) => format!("{name} -> {}", asked(effect, names, peer)),
+        // Faults and monitors are observed at no process in particular.
+        What::Observed(what) => format!("{name} !  {}", observation(what)),
+    })
+}
+
+/// What a message is called, without its particulars: `LeaderAndIsr request`.
+pub fn message(message: &impl Debug) -> String {
+    let text = plain(message);
+    let is_name = |word: &&str| word.starts_with(|c: char| c.is_alphabetic()) && !word.contains(['=', '{', '[']);
+    text.split(' ').take_while(is_name).collect::<Vec<_>>().join(" ")
+}
+
+/// What came to a process, in a few words without its particulars.
+pub fn trigger<M: Debug, T: Debug>(input: &Input<M, T>) -> String {
+    match input {
+        Input::Message { message, .. } | Input::Datagram { message, .. } => self::message(message),
+        Input::Start => "starts".to_owned(),
+        Input::Terminate => "SIGTERM".to_owned(),
+        Input::Accepted { .. } => "a new connection".to_owned(),
+        Input::Opened { .. } => "connected".to_owned(),
+        Input::Closed { reason, .. } => format!("a connection is gone, {}", spaced(&plain(reason), ' ')),
+        Input::Timer { timer, .. } => format!("timer: {}", alarm(timer)),
+        Input::Disk { .. } => "the disk is done".to_owned(),
+    }
+}
+
+fn came<M: Debug, T: Debug>(input: &Input<M, T>, names: &impl Names, peer: impl Fn(&ConnId) -> String) -> String {
+    match input {
+        Input::Start => "start".to_owned(),
+        Input::Terminate => "SIGTERM".to_owned(),
+        Input::Accepted { port, peer, .. } => format!("{} connects to port {port}", names.process(*peer)),
+        Input::Opened { conn } => format!("connected to {}", peer(conn)),
+        Input::Message { conn, message } => format!("{}: {}", peer(conn), plain(message)),
+        Input::Closed { conn, reason } => format!("{}: connection gone, {}", peer(conn), spaced(&plain(reason), ' ')),
+        Input::Datagram { from, message } => format!("{}: {}", names.process(*from), plain(message)),
+        Input::Timer { timer, .. } => format!("timer: {}", alarm(timer)),
+        Input::Disk { result: Ok(()), .. } => "disk: done".to_owned(),
+        Input::Disk { result: Err(error), .. } => format!("disk: {}", plain(error)),
+    }
+}
+
+fn asked<M: Debug, T: Debug>(effect: &Effect<M, T>, names: &impl Names, peer: impl Fn(&ConnId) -> String) -> String {
+    match effect {
+        Effect::Listen(port) => format!("listen on port {port}"),
+        Effect::Unlisten(port) => format!("refuse port {port}"),
+        Effect::Connect { to, .. } => format!("dial {}, port {}", names.process(to.process), to.port),
+        Effect::Send { conn, message } => format!("{}: {}", peer(conn), plain(message)),
+        Effect::Close(conn) => format!("close the connection to {}", peer(conn)),
+        Effect::SendDatagram { to, message } => format!("{}: {}", names.process(*to), plain(message)),
+        Effect::SetTimer { after, timer, .. } => format!("timer in {after}: {}", alarm(timer)),
+        Effect::CancelTimer(_) => "cancel a timer".to_owned(),
+        Effect::Fsync(_) => "disk: fsync".to_owned(),
+        Effect::Read { bytes, .. } => format!("disk: read {bytes} bytes"),
+        Effect::Observe(what) => observation(what),
+        Effect::Exit { reason } => format!("exit: {reason}"),
+    }
+}
+
+/// What a timer is for: `Kafka(Replica(IsrExpiration))` is `replica isr expiration`.
+fn alarm(timer: &impl Debug) -> String {
+    let text = plain(timer);
+    let words = text.split(['(', ' ', ')', '{', '}', ',']).filter(|word| !word.is_empty());
+    // `kind=Backoff` is a backoff.
+    let words = words.map(|word| spaced(word.rsplit('=').next().unwrap_or(word), ' '));
+    words.collect::<Vec<_>>().join(" ")
+}
+
+/// An observation as `kind field=value ...`, with the kind as in JSON.
+pub fn observation(what: &Observation) -> String {
+    let text = plain(what);
+    let (kind, fields) = text.split_at(text.find(' ').unwrap_or(text.len()));
+    spaced(kind, '_') + fields
+}
+
+fn shortened(mut text: String) -> String {
+    if text.len() > LONGEST {
+        let end = (0..=LONGEST).rev().find(|end| text.is_char_boundary(*end)).unwrap_or(0);
+        text.truncate(end);
+        text.push_str(" ...");
+    }
+    text
+}

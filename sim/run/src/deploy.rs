@@ -1,0 +1,391 @@
+//! From a scenario to a simulation: hosts, links and processes with their settings.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use faultline_cluster::kafka::broker::{Broker, BrokerSpec};
+use faultline_cluster::kafka::client::{
+    AdminClient, AdminSpec, Consumer, ConsumerSpec, Producer, ProducerSpec, Subscribed,
+};
+use faultline_cluster::kafka::connect::{MirrorMaker, MirrorSpec};
+use faultline_cluster::kafka::kraft::raft::RaftSpec;
+use faultline_cluster::kafka::kraft::server::{Controller, ControllerSpec};
+use faultline_cluster::kafka::{Addresses, Racks};
+use faultline_cluster::node::Node;
+use faultline_cluster::zk::server::{Server, ServerSpec};
+use faultline_cluster::zk::session_client::{SessionClient, SessionSpec};
+use faultline_engine::clock::ClockProfile;
+use faultline_engine::disk::DiskProfile;
+use faultline_engine::kernel::{HostSpec, ProcessSpec, RestartPolicy, SimulationSpec};
+use faultline_engine::net::netem::{Loss, Netem, Ppm};
+use faultline_engine::net::tcp::TcpConfig;
+use faultline_engine::net::topology::{LinkProfile, Site, SiteGraph};
+use faultline_scenario::Scenario;
+use faultline_scenario::cluster::Quorum;
+use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
+use faultline_scenario::mirror::Mirror;
+use faultline_scenario::scenario::Restart;
+use faultline_scenario::workload::Workload;
+use faultline_types::defect::{Defect, Defects};
+use faultline_types::id::{
+    Address, BrokerId, ClusterId, Group, HostId, ProcessId, Sid, Topic, TopicPartition, ValueId,
+};
+use faultline_types::kafka::config::BrokerConfig;
+use faultline_types::kafka::connect::MirrorConfig;
+use faultline_types::kafka::kraft::config::QuorumConfig;
+use faultline_types::kafka::kraft::voters::{Directory, Voters};
+use faultline_types::ports::ZK_CLIENT_PORT;
+use faultline_types::random::{Purpose, Random, named};
+use faultline_types::time::{Instant, Span};
+
+use crate::inject::netem;
+
+/// Processes of one start-up do not come up in the same instant; the spread of a configuration management run.
+const START_SPREAD: Span = Span::from_ms(500);
+/// Brokers are started when the ensemble has had time to elect, as their unit files order them.
+const BROKERS_AFTER: Span = Span::from_secs(2);
+/// Clients begin when the brokers have registered.
+const CLIENTS_AFTER: Span = Span::from_secs(6);
+/// Producers and consumers begin when the topics exist, and so do the workers of mirrors.
+const TRAFFIC_AFTER: Span = Span::from_secs(10);
+
+/// The simulation of a scenario before its first event.
+pub(crate) fn simulation(scenario: &Scenario, deployment: &Deployment, seed: u64) -> SimulationSpec<Node> {
+    let views: Vec<View> = scenario.cluster_ids().map(|cluster| View::new(scenario, deployment, cluster)).collect();
+    let restart = match scenario.supervisor {
+        Restart::After(span) => RestartPolicy::After(span),
+        Restart::Never => RestartPolicy::Never,
+    };
+    let node = |process: &Process| match &process.kind {
+        ProcessKind::Mirror { mirror, .. } => {
+            let mirror = &scenario.mirrors[*mirror];
+            let spec = mirror_spec(scenario, &views, mirror);
+            Node::MirrorMaker(Box::new(MirrorMaker::within(spec, scenario.surroundings_of_mirror(mirror))))
+        }
+        _ => views[usize::from(process.cluster.0)].node(process),
+    };
+    let (parts, wholes): (Vec<ProcessId>, Vec<ProcessId>) = deployment.combined().unzip();
+    let processes = deployment.processes.iter().map(|process| ProcessSpec {
+        stream: Some(named(&process.name)),
+        process: node(process),
+        host: process.host,
+        restart,
+        start_at: start_at(&views[usize::from(process.cluster.0)].scenario, process, parts.contains(&process.id), seed),
+        // A combined node starts with its controller.
+        start_up: if matches!(process.kind, ProcessKind::Broker { .. }) || wholes.contains(&process.id) {
+            scenario.broker_restart_time()
+        } else {
+            scenario.start_up
+        },
+    });
+    SimulationSpec {
+        seed,
+        sites: sites(scenario),
+        loopback: scenario.topology.loopback.delay,
+        tcp: tcp(&scenario.tcp),
+        hosts: scenario.topology.hosts.iter().map(host).collect(),
+        processes: processes.collect(),
+    }
+}
+
+/// The world seen from one cluster.
+struct View {
+    scenario: Scenario,
+    deployment: Deployment,
+    brokers: Addresses,
+}
+
+impl View {
+    fn new(scenario: &Scenario, deployment: &Deployment, cluster: ClusterId) -> Self {
+        let deployment = deployment.seen_from(cluster);
+        let brokers = Arc::new(deployment.broker_addresses());
+        Self { scenario: scenario.seen_from(cluster), deployment, brokers }
+    }
+
+    fn node(&self, process: &Process) -> Node {
+        node(&self.scenario, &self.deployment, &self.brokers, process)
+    }
+}
+
+/// When a process starts first: servers, then brokers, then clients, each a little apart. Those that stand by wait to be told.
+fn start_at(scenario: &Scenario, process: &Process, is_part: bool, seed: u64) -> Instant {
+    let is_client = matches!(process.kind, ProcessKind::Producer { .. } | ProcessKind::Consumer { .. });
+    let waits = matches!(process.kind, ProcessKind::Mirror { mirror, .. } if scenario.mirrors[mirror].stands_by);
+    // The broker of a combined node starts with its controller.
+    if scenario.workload.stands_by && is_client || waits || is_part {
+        return Instant::MAX;
+    }
+    let mut random = Random::new(seed, Purpose::Startup, named(&process.name));
+    let base = match &process.kind {
+        ProcessKind::ZooKeeper { sid } => {
+            let server = scenario.cluster.zookeeper.servers.iter().find(|server| server.sid == *sid);
+            server.map_or(Span::ZERO, |server| server.start)
+        }
+        ProcessKind::Controller { .. } => Span::ZERO,
+        ProcessKind::Broker { .. } => BROKERS_AFTER,
+        ProcessKind::Admin
+        | ProcessKind::Producer { .. }
+        | ProcessKind::Consumer { .. }
+        | ProcessKind::Session { .. } => CLIENTS_AFTER,
+        ProcessKind::Mirror { .. } => TRAFFIC_AFTER,
+    };
+    let at = Instant::ZERO + base + random.span(Span::ZERO, START_SPREAD);
+    let (low, high) = scenario.start_up;
+    if high > Span::ZERO { at + random.span(low, high) } else { at }
+}
+
+fn node(scenario: &Scenario, deployment: &Deployment, brokers: &Addresses, process: &Process) -> Node {
+    match &process.kind {
+        ProcessKind::ZooKeeper { sid } => Node::ZooKeeper(server(scenario, deployment, process.host, *sid)),
+        ProcessKind::Controller { node } => Node::Controller(Box::new(controller(scenario, deployment, *node))),
+        ProcessKind::Broker { broker } => Node::Broker(self::broker(scenario, deployment, brokers, *broker)),
+        ProcessKind::Admin => Node::Admin(AdminClient::new(admin_spec(scenario, deployment, brokers))),
+        ProcessKind::Producer { ordinal, of, config } => {
+            let workload = &scenario.workload;
+            let interval = workload.interval(*of);
+            // Producers go round the partitions evenly apart, so that each partition is probed at an even pace.
+            let round = interval * u64::from(workload.topics) * u64::from(workload.partitions);
+            let lag = round.scaled(u64::from(*ordinal), u64::from(*of));
+            Node::Producer(Producer::new(ProducerSpec {
+                config: Arc::new(config.clone()),
+                bootstrap: brokers.clone(),
+                partitions: workload.all_partitions().collect(),
+                creates_topics: workload.auto_create_topics,
+                skew_ppm: workload.skew.ppm(),
+                interval,
+                jitter: Span::ZERO,
+                record_size: workload.record_size,
+                start_after: until_traffic(workload) + lag,
+                client: u64::from(*ordinal) | home(scenario),
+                defects: defects(scenario),
+            }))
+        }
+        ProcessKind::Consumer { partitions, config, group, .. } => Node::Consumer(Consumer::new(ConsumerSpec {
+            config: Arc::new(config.clone()),
+            bootstrap: brokers.clone(),
+            partitions: partitions.iter().copied().collect(),
+            subscribed: group.clone().map_or(Subscribed::Manually, Subscribed::In),
+            start_after: until_traffic(&scenario.workload),
+            end_offsets_every: scenario.workload.end_offsets_every,
+            defects: defects(scenario),
+        })),
+        ProcessKind::Mirror { .. } => unreachable!("a mirror's worker is made from both of its clusters"),
+        ProcessKind::Session { config } => Node::Session(SessionClient::new(SessionSpec {
+            name: process.name.as_str().into(),
+            servers: deployment.zookeeper_connect(&config.servers).into(),
+            shuffle: config.shuffle,
+            session_timeout: config.session_timeout,
+            pause: config.pause,
+            gives_up: !scenario.cluster.zookeeper.defects.has(Defect::ClientNeverGivesUp),
+            thread_delay: thread_delay(scenario, process.host),
+        })),
+    }
+}
+
+/// What tells a cluster's producers from those of others, where records of several meet in one topic.
+fn home(scenario: &Scenario) -> u64 {
+    let meet = scenario.mirrors.iter().any(Mirror::keeps_names);
+    if meet { u64::from(scenario.cluster_id.0) << ValueId::BITS_OF_CLUSTER } else { 0 }
+}
+
+fn mirror_spec(scenario: &Scenario, views: &[View], mirror: &Mirror) -> MirrorSpec {
+    let [source, target] = [mirror.from, mirror.to].map(|cluster| &views[usize::from(cluster.0)]);
+    let connect = &mirror.config.connect;
+    let heartbeats = TopicPartition { topic: Topic::HEARTBEATS, partition: 0 };
+    let heartbeats = connect.copies_heartbeats().then_some(heartbeats);
+    // Where that direction is mirrored as well, its workers are a group with tasks of its own, which are processes of their own here.
+    let is_both_ways = scenario.mirrors.iter().any(|other| (other.from, other.to) == (mirror.to, mirror.from));
+    let purpose = if is_both_ways { "mm2-heartbeats" } else { "mm2" };
+    let client_version = scenario.client_release_of_mirror(mirror).map(|release| release.to_string());
+    let has_quiet_tails = || target.scenario.cluster.kafka.release().is_none_or(|release| release.has("3.7.0"));
+    MirrorSpec {
+        group: Group(format!("{}-mm2", source.scenario.cluster_name).into()),
+        opposite: Group(format!("{}-{purpose}", target.scenario.cluster_name).into()),
+        config: Arc::new(MirrorConfig { client_version, ..mirror.config.clone() }),
+        source: mirror.from,
+        target: mirror.to,
+        source_brokers: source.brokers.clone(),
+        target_brokers: target.brokers.clone(),
+        partitions: scenario.mirrored(mirror).0.into_iter().chain(heartbeats).collect(),
+        groups: scenario.groups_of_mirror(mirror).into(),
+        record_size: source.scenario.workload.record_size,
+        defects: defects(&target.scenario),
+        syncs_quiet_tails: mirror.config.clients_have("3.7.0").unwrap_or_else(has_quiet_tails),
+    }
+}
+
+/// From the start of a client to what it does first. Who stood by finds the topics there.
+fn until_traffic(workload: &Workload) -> Span {
+    if workload.stands_by { Span::ZERO } else { TRAFFIC_AFTER.saturating_sub(CLIENTS_AFTER) }
+}
+
+fn thread_delay(scenario: &Scenario, host: HostId) -> Span {
+    scenario.topology.hosts[usize::from(host.0)].thread_delay
+}
+
+fn server(scenario: &Scenario, deployment: &Deployment, host: HostId, sid: Sid) -> Server {
+    let zookeeper = &scenario.cluster.zookeeper;
+    let ensemble: BTreeMap<Sid, ProcessId> = deployment.zookeepers().collect();
+    Server::new(ServerSpec {
+        sid,
+        ensemble: Arc::new(ensemble),
+        config: Arc::new(zookeeper.config.clone()),
+        defects: zookeeper.defects,
+        thread_delay: thread_delay(scenario, host),
+    })
+}
+
+fn broker(scenario: &Scenario, deployment: &Deployment, brokers: &Addresses, id: BrokerId) -> Broker {
+    let kafka = &scenario.cluster.kafka;
+    let broker = kafka.brokers.iter().find(|b| b.id == id).expect("the deployment lists the scenario's own brokers");
+    let process = Broker::new(BrokerSpec {
+        config: Arc::new(broker.config.clone()),
+        zookeeper: deployment.zookeeper_connect(&broker.zookeeper_connect).into(),
+        addresses: brokers.clone(),
+        racks: racks(scenario),
+        defects: defects(scenario),
+        release: kafka.release(),
+        quorum: raft(scenario, deployment, observer(scenario, id), &broker.config, Quorum::of_brokers).map(Arc::new),
+    });
+    if scenario.phases.random_timers { process.with_random_timer_phase() } else { process }
+}
+
+fn controller(scenario: &Scenario, deployment: &Deployment, node: BrokerId) -> Controller {
+    // A scenario stores the controllers' options with every broker (`node_options`).
+    let config = scenario.cluster.kafka.brokers.first().map(|broker| broker.config.clone()).unwrap_or_default();
+    Controller::new(ControllerSpec {
+        raft: raft(scenario, deployment, node, &config, |quorum| &quorum.config)
+            .expect("controllers are of KRaft mode"),
+        config: Arc::new(config),
+        racks: racks(scenario),
+        defects: defects(scenario),
+    })
+}
+
+/// As whom a broker reads the metadata log. Beside a controller of the same id it must not pass for that one, which votes.
+fn observer(scenario: &Scenario, broker: BrokerId) -> BrokerId {
+    let mut controllers = scenario.cluster.kafka.quorum.iter().flat_map(|quorum| &quorum.controllers);
+    if controllers.any(|controller| controller.id == broker) { BrokerId(-1 - broker.0) } else { broker }
+}
+
+/// A node of the metadata quorum, or one that reads its log; none in ZooKeeper mode.
+fn raft(
+    scenario: &Scenario,
+    deployment: &Deployment,
+    me: BrokerId,
+    config: &BrokerConfig,
+    options: fn(&Quorum) -> &QuorumConfig,
+) -> Option<RaftSpec> {
+    let kafka = &scenario.cluster.kafka;
+    let quorum = kafka.quorum.as_ref()?;
+    let ms = |ms: u32| Span::from_ms(ms.into());
+    Some(RaftSpec {
+        me,
+        controllers: Arc::new(deployment.controller_addresses()),
+        bootstrap: match &quorum.bootstrap {
+            Some(bootstrap) => bootstrap.clone().into(),
+            None => quorum.controllers.iter().map(|controller| controller.id).collect(),
+        },
+        initial: quorum.initial.as_ref().map(|initial| Voters::new(initial.iter().copied(), Directory::FIRST)),
+        config: Arc::new(options(quorum).clone()),
+        rules: kafka.kraft_release().rules(),
+        defects: defects(scenario),
+        setup_timeouts: (
+            ms(config.socket_connection_setup_timeout_ms),
+            ms(config.socket_connection_setup_timeout_max_ms),
+        ),
+    })
+}
+
+fn racks(scenario: &Scenario) -> Racks {
+    let brokers = scenario.cluster.kafka.brokers.iter();
+    Arc::new(brokers.filter_map(|broker| Some((broker.id, broker.config.rack.clone()?))).collect())
+}
+
+fn defects(scenario: &Scenario) -> Defects {
+    scenario.cluster.kafka.defects
+}
+
+fn admin_spec(scenario: &Scenario, deployment: &Deployment, brokers: &Addresses) -> AdminSpec {
+    let workload = &scenario.workload;
+    let topics = if workload.auto_create_topics { 0 } else { workload.topics };
+    let own = (0..topics).map(|topic| (Topic(topic), workload.partitions, workload.replication_factor));
+    AdminSpec {
+        bootstrap: brokers.clone(),
+        zookeeper: deployment.zookeepers().map(|(_, process)| Address { process, port: ZK_CLIENT_PORT }).collect(),
+        brokers_expected: scenario.cluster.kafka.brokers.len(),
+        topics: own.chain(scenario.topics_of_mirrors()).collect(),
+        start_after: Span::ZERO,
+    }
+}
+
+fn sites(scenario: &Scenario) -> SiteGraph {
+    let topology = &scenario.topology;
+    let mut graph = SiteGraph::new();
+    let inside = inside(&topology.lan);
+    let nodes: Vec<_> =
+        topology.sites.iter().map(|name| graph.add_node(Site { name: name.as_str().into(), inside })).collect();
+    for link in &topology.links {
+        graph.add_edge(nodes[usize::from(link.from.0)], nodes[usize::from(link.to.0)], self::link(&link.netem));
+    }
+    graph
+}
+
+/// A link without faults. Delay, even jitter, independent loss and rate are the engine's plain link, which keeps streams in
+/// order; all else makes it a netem as a whole, for which netem's words mean what they mean in a fault.
+fn link(wire: &faultline_scenario::netem::Netem) -> LinkProfile {
+    let wire = netem(wire);
+    let loss = match wire.loss {
+        Loss::None => Some(Ppm::NEVER),
+        Loss::Random(chance) if chance.correlation == Ppm::NEVER => Some(chance.probability),
+        Loss::Random(_) | Loss::GilbertElliott { .. } | Loss::FourState { .. } => None,
+    };
+    // Whatever netem learns later is not plain.
+    let rest = Netem { delay: Span::ZERO, jitter: Span::ZERO, loss: Loss::None, rate: 0, ..wire };
+    match loss {
+        Some(loss) if rest == Netem::default() => {
+            LinkProfile { delay: wire.delay, jitter: wire.jitter, loss, rate: wire.rate, ..LinkProfile::default() }
+        }
+        _ => LinkProfile { netem: Some(wire), ..LinkProfile::default() },
+    }
+}
+
+/// Between two hosts of a site. Nothing is shared there, so that a rate is that of each host's interface.
+fn inside(wire: &faultline_scenario::netem::Netem) -> LinkProfile {
+    let plain = link(wire);
+    if plain.rate == 0 { plain } else { LinkProfile { netem: Some(netem(wire)), ..LinkProfile::default() } }
+}
+
+fn tcp(tcp: &faultline_scenario::scenario::Tcp) -> TcpConfig {
+    TcpConfig {
+        rto_min: tcp.rto_min,
+        rto_max: tcp.rto_max,
+        rto_initial: tcp.rto_initial,
+        retries2: tcp.retries2,
+        syn_retries: tcp.syn_retries,
+        syn_linear_timeouts: tcp.syn_linear_timeouts,
+        ..TcpConfig::default()
+    }
+}
+
+fn host(host: &faultline_scenario::topology::Host) -> HostSpec {
+    HostSpec {
+        stream: Some(named(&host.name)),
+        site: host.site.0,
+        disk: DiskProfile {
+            capacity: host.disk.capacity,
+            block: host.disk.block,
+            fsync: host.disk.fsync,
+            fsync_jitter: host.disk.fsync_jitter * 2,
+            read: host.disk.read,
+            bandwidth: host.disk.bandwidth,
+        },
+        thread_delay: host.thread_delay,
+        clock: ClockProfile {
+            offset_ns: host.clock.offset_ns,
+            drift_ppb: host.clock.drift_ppm.saturating_mul(1_000),
+            uptime: host.clock.uptime,
+        },
+        tcp: host.tcp.as_ref().map(tcp),
+    }
+}

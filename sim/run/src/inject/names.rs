@@ -1,0 +1,114 @@
+//! Clients that find their cluster by a name, and operators who move them.
+//!
+//! An application has a client in each cluster that it may use; one of them runs. Whose name leads elsewhere goes on as long as it is up;
+//! when it would start again, its counterpart in the other cluster starts in its place.
+
+use faultline_cluster::node::Node;
+use faultline_engine::kernel::Simulation;
+use faultline_types::id::ProcessId;
+use faultline_types::time::Span;
+
+use super::{Hold, Injector, Step};
+use crate::member::Members;
+
+/// How often a client is looked at that is to move, or a mirror that is to catch up.
+const LOOK: Span = Span::from_secs(1);
+
+/// A client, and who stands for the same application in the cluster that its name leads to.
+pub(super) type Moves = (ProcessId, ProcessId);
+
+impl Injector {
+    /// Lets names lead elsewhere, as caches learn of it: the first client after `within.0`, the last after `within.1`.
+    pub(super) fn redirect(&mut self, clients: &[Moves], within: (Span, Span), sim: &Simulation<Node>) {
+        for (after, (client, instead)) in spread(within, clients) {
+            self.steps.insert((sim.now() + after, Step::LearnsName(*client, *instead)), ());
+        }
+    }
+
+    /// A client's resolver gives the other address from now on.
+    pub(super) fn learn_name(&mut self, client: ProcessId, instead: ProcessId, sim: &mut Simulation<Node>) {
+        self.lead_back(instead, sim);
+        self.lead_away(client, instead, sim);
+        self.steps.insert((sim.now() + LOOK, Step::LooksUpName(client)), ());
+    }
+
+    /// A client whose name leads elsewhere starts there when it is down, and nothing holds it.
+    pub(super) fn look_up_name(&mut self, client: ProcessId, sim: &mut Simulation<Node>) {
+        let Some(instead) = self.away.get(&client).copied() else { return };
+        let is_held = self.holds.contains_key(&Hold::Down(client)) || !sim.is_host_up(sim.host_of(client));
+        if sim.is_up(client) || is_held {
+            self.steps.insert((sim.now() + LOOK, Step::LooksUpName(client)), ());
+        } else if sim.incarnation(client) > 0 {
+            self.start(instead, sim);
+        }
+    }
+
+    /// Tells clients to stop. Their counterparts begin when all is copied that they have written.
+    pub(super) fn fail_back(&mut self, index: usize, clients: &[Moves], sim: &mut Simulation<Node>) {
+        for (client, instead) in clients {
+            self.lead_away(*client, *instead, sim);
+            sim.terminate(*client);
+        }
+        self.steps.insert((sim.now() + LOOK, Step::LooksForCopies(index)), ());
+    }
+
+    /// Lets the clients of a cluster begin if those elsewhere have stopped and mirrors have copied everything.
+    pub(super) fn look_for_copies(
+        &mut self,
+        index: usize,
+        within: (Span, Span),
+        clusters: &Members,
+        sim: &mut Simulation<Node>,
+    ) {
+        let cluster = self.faults[index].cluster;
+        let deployment = &clusters.of(cluster).deployment;
+        let has_stopped = deployment.counterparts().iter().all(|(client, _)| !sim.is_up(*client));
+        if !has_stopped || !clusters.have_mirrored_all_into(cluster) {
+            self.steps.insert((sim.now() + LOOK, Step::LooksForCopies(index)), ());
+            return;
+        }
+        let own: Vec<ProcessId> = deployment.clients().map(|process| process.id).collect();
+        for (after, client) in spread(within, &own) {
+            self.lead_back(*client, sim);
+            self.steps.insert((sim.now() + after, Step::FirstStart(*client)), ());
+        }
+    }
+
+    /// Starts a process, unless its name leads elsewhere or something holds it down.
+    pub(super) fn start(&self, process: ProcessId, sim: &mut Simulation<Node>) {
+        let is_held = self.holds.contains_key(&Hold::Down(process)) || self.away.contains_key(&process);
+        if !is_held && !sim.is_up(process) {
+            sim.start(process);
+        }
+    }
+
+    fn lead_away(&mut self, client: ProcessId, instead: ProcessId, sim: &mut Simulation<Node>) {
+        self.away.insert(client, instead);
+        tell(client, true, sim);
+        // Neither its supervisor nor its host starts it again.
+        sim.hold_down(client);
+    }
+
+    fn lead_back(&mut self, client: ProcessId, sim: &mut Simulation<Node>) {
+        if self.away.remove(&client).is_some() {
+            tell(client, false, sim);
+            if sim.is_up(client) {
+                sim.release(client);
+            }
+        }
+    }
+}
+
+fn tell(client: ProcessId, elsewhere: bool, sim: &mut Simulation<Node>) {
+    match sim.process_mut(client) {
+        Node::Producer(producer) => producer.name_leads_elsewhere(elsewhere),
+        Node::Consumer(consumer) => consumer.name_leads_elsewhere(elsewhere),
+        _ => {}
+    }
+}
+
+/// Each with its moment, evenly from the first to the last.
+pub(super) fn spread<T>((first, last): (Span, Span), all: &[T]) -> impl Iterator<Item = (Span, &T)> {
+    let steps = all.len().saturating_sub(1).max(1) as u64;
+    (0..).zip(all).map(move |(place, one)| (first + last.saturating_sub(first).scaled(place, steps), one))
+}

@@ -1,0 +1,98 @@
+//! Operators who change the voters of the metadata quorum, with `kafka-metadata-quorum.sh`, or make that possible, with `kafka-features.sh`.
+
+use faultline_cluster::kafka::Timer as KafkaTimer;
+use faultline_cluster::kafka::kraft::KraftTimer;
+use faultline_cluster::kafka::kraft::raft::Raft;
+use faultline_cluster::node::Node;
+use faultline_cluster::world::Timer;
+use faultline_engine::kernel::Simulation;
+use faultline_scenario::deployment::Deployment;
+use faultline_scenario::fault::Fault;
+use faultline_types::id::ProcessId;
+use faultline_types::kafka::kraft::voters::{Replica, VoterChange, VoterChangeEnd};
+use faultline_types::observation::Observation;
+use faultline_types::time::{Instant, Span};
+
+use super::{Injector, Step};
+
+/// `retry.backoff.ms` of the tool.
+const LOOK: Span = Span::from_ms(100);
+/// `default.api.timeout.ms`: then the tool gives up.
+const PATIENCE: Span = Span::from_secs(60);
+
+/// An operator who waits for an answer.
+#[derive(Clone, Debug)]
+pub(super) struct Asking {
+    /// Whose vote it is about; any controller for an upgrade, which is about none.
+    controller: ProcessId,
+    since: Instant,
+    /// Who has been asked, in which life.
+    leader: Option<(ProcessId, u32)>,
+}
+
+impl Injector {
+    /// The operator begins to look for the leader.
+    pub(super) fn ask_quorum(&mut self, index: usize, controller: ProcessId, sim: &Simulation<Node>) {
+        self.asking.insert(index, Asking { controller, since: sim.now(), leader: None });
+        self.steps.insert((sim.now(), Step::LooksAtQuorum(index)), ());
+    }
+
+    /// The operator looks for an answer, or for a leader to ask. Whoever has resigned meanwhile is no answer.
+    pub(super) fn look_at_quorum(&mut self, index: usize, deployment: &Deployment, sim: &mut Simulation<Node>) {
+        let Some(Asking { controller, since, leader }) = self.asking.get(&index).cloned() else { return };
+        let end = leader.and_then(|(leader, life)| {
+            let is_there = sim.is_up(leader) && sim.incarnation(leader) == life;
+            let lost = Some(VoterChangeEnd::LeaderGone);
+            if is_there { raft(sim, leader).and_then(Raft::voter_change_end) } else { lost }
+        });
+        let is_answered = end.is_some_and(|end| end != VoterChangeEnd::LeaderGone);
+        if is_answered {
+            self.asking.remove(&index);
+            return;
+        }
+        let fault = &self.faults[index].fault;
+        let (adds, upgrades) =
+            (matches!(fault, Fault::AddController { .. }), matches!(fault, Fault::UpgradeKraftVersion));
+        let own = |sim: &Simulation<Node>| raft(sim, controller).map(Raft::replica);
+        let change = |replica| if adds { VoterChange::Add(replica) } else { VoterChange::Remove(replica) };
+        if sim.now() - since >= PATIENCE {
+            self.asking.remove(&index);
+            let end = VoterChangeEnd::NoLeader;
+            if upgrades {
+                sim.observe(controller, Observation::KraftVersionUpgrade { end });
+            } else if let Some(replica) = own(sim) {
+                sim.observe(controller, Observation::QuorumVoterChange { change: change(replica), end });
+            }
+            return;
+        }
+        if leader.is_none() || end.is_some() {
+            let leader = newest_leader(deployment, sim);
+            // Of whom is to vote no longer, the quorum tells which disk it knows.
+            let listed = |replica: Replica| {
+                let voters = leader.and_then(|leader| raft(sim, leader)).map(Raft::voters);
+                voters.filter(|_| !adds).and_then(|voters| voters.of(replica.node)).unwrap_or(replica)
+            };
+            let change = || own(sim).map(listed).map(change).map(KraftTimer::ChangeVoters);
+            let command = if upgrades { Some(KraftTimer::UpgradeVersion) } else { change() };
+            if let (Some(leader), Some(command)) = (leader, command) {
+                let asked = Some((leader, sim.incarnation(leader)));
+                self.asking.insert(index, Asking { controller, since, leader: asked });
+                sim.signal(leader, Timer::Kafka(KafkaTimer::Kraft(command)));
+            }
+        }
+        self.steps.insert((sim.now() + LOOK, Step::LooksAtQuorum(index)), ());
+    }
+}
+
+fn raft(sim: &Simulation<Node>, controller: ProcessId) -> Option<&Raft> {
+    if let Node::Controller(controller) = sim.process(controller) { Some(controller.raft()) } else { None }
+}
+
+/// Who takes itself for the leader, in the newest epoch.
+fn newest_leader(deployment: &Deployment, sim: &Simulation<Node>) -> Option<ProcessId> {
+    let running = deployment.controllers().map(|(_, process)| process);
+    let running = running.filter(|process| sim.is_up(*process) && !sim.is_paused(*process));
+    let leading = running
+        .filter_map(|process| Some((raft(sim, process).filter(|raft| raft.leads())?.leadership().epoch, process)));
+    leading.max().map(|(_, process)| process)
+}

@@ -1,0 +1,8 @@
+//! One simulated run: deploys a scenario on the engine, injects its faults and checks its invariants. Start with [`run`].
+
+mod deploy;
+pub mod guard;
+mod inject;
+mod member;
+mod monitor;
+pub mod run;

@@ -1,0 +1,47 @@
+//! Backup and restore. The object store is a calculation over the simulated cluster: what was uploaded in time comes back, at the pace of
+//! the restore.
+
+use faultline_types::time::Span;
+
+use super::course::{Course, Service};
+use super::disaster::{Disaster, Operator};
+use super::figures::Figures;
+use super::witness::Witness;
+
+/// Bytes a second from the object store into a new cluster.
+const RESTORES_PER_SECOND: u64 = 100_000_000;
+
+/// Returns the results for one cluster with backups. `alive` holds those of the simulated cluster, which apply unless the
+/// disaster calls for a restore.
+pub(super) fn figures(
+    alive: Figures,
+    witness: &Witness,
+    service: &Service,
+    course: &Course,
+    operator: &Operator,
+    seed: u64,
+) -> Figures {
+    let restores = course.disaster.takes_the_site() || course.disaster == Disaster::Emptied;
+    let size = u64::from(service.scenario.workload.record_size);
+    if !restores {
+        return alive;
+    }
+    // The service is older than the run: what was not uploaded counts by its load.
+    let missing = Operator::draw(seed, 2, (Span::ZERO, operator.backup_every));
+    let gone = u64::from(service.scenario.workload.records_per_second) * missing.as_ms() / 1_000;
+    let kept = course.strikes - missing.min(course.strikes - faultline_types::time::Instant::ZERO);
+    let saved = witness.acknowledged().filter(|at| *at < kept).count() as u64;
+    let replay = Span::from_secs(1).scaled(saved * size, RESTORES_PER_SECOND);
+    let provision = Operator::draw(seed, 3, operator.provision);
+    let names = Operator::draw(seed, 4, operator.names);
+    let back = course.disaster == Disaster::SiteLost;
+    let rto = operator.reacts_after(seed) + provision + replay + names;
+    Figures {
+        rto: Some(rto),
+        write_outage: rto,
+        rpo: missing,
+        lost: if back { 0 } else { gone },
+        stranded: if back { gone } else { 0 },
+        ..Figures::default()
+    }
+}

@@ -1,0 +1,310 @@
+//! What happens to a service with a seed: the disaster, what an operator does then, and the way back.
+
+use std::collections::BTreeMap;
+
+use faultline_scenario::Scenario;
+use faultline_scenario::deployment::{Deployment, ProcessKind};
+use faultline_scenario::fault::{Fault, HostSelector, Mode, Place, Ports, ProcessSelector, Route, Unsynced};
+use faultline_scenario::mirror::{LagBound, Mirror};
+use faultline_scenario::netem::Netem;
+use faultline_scenario::reduce::Removal;
+use faultline_scenario::schedule::{Planned, Schedule};
+use faultline_scenario::topology::SiteId;
+use faultline_types::id::ClusterId;
+use faultline_types::time::{Instant, Span};
+
+use super::disaster::{Disaster, Operator};
+use super::strategy::Strategy;
+
+/// When it begins at the earliest, after the start-up: a mirror has translated the positions of groups by then, and a while ago.
+const BEGINS: Span = Span::from_secs(180);
+/// How much later it may begin. Mirrors store and translate positions every minute, and producers write at even times: a disaster that
+/// always came at the same moment would always find them at the same one.
+const WITHIN: Span = Span::from_secs(60);
+/// How long a run goes on when the last thing has been done: longer than a client waits for an answer.
+const SETTLES: Span = Span::from_secs(90);
+/// How long the narrow line lasts before the site behind it is lost.
+const NARROW_FOR: Span = Span::from_secs(600);
+/// What is left of the line then, as a share of what the service sends.
+const NARROW_PERCENT: u64 = 60;
+/// Packets that wait before a narrow line: a fifth of a second of them.
+const QUEUE_PER_SECOND: u64 = 5;
+/// Bytes of a full packet.
+const PACKET: u64 = 1_500;
+/// From the return of a site until somebody trusts it: its brokers are in sync again, and positions have been translated twice.
+const TRUSTED_AFTER: Span = Span::from_secs(180);
+/// From the return of a site, or of the line to it, until mirrors are started that put two clusters together.
+const MIRRORS_AFTER: Span = Span::from_secs(30);
+/// What mirrors may need for an hour of records.
+const COPIES: Span = Span::from_secs(120);
+/// A day: no run reaches the end of its fault phase.
+const FOR_LONG: Span = Span::from_secs(86_400);
+
+/// A scenario as a strategy uses it, before anything happens.
+#[derive(Clone, Debug)]
+pub(super) struct Service {
+    /// Without faults, and with the mirrors that the way back needs.
+    pub(super) scenario: Scenario,
+    deployment: Deployment,
+    pub(super) strategy: Strategy,
+    /// The cluster that is written to; of several the first.
+    pub(super) used: ClusterId,
+    /// The site that is hit.
+    pub(super) site: SiteId,
+}
+
+/// What comes over a service.
+#[derive(Clone, Debug)]
+pub(super) struct Course {
+    pub(super) disaster: Disaster,
+    pub(super) schedule: Schedule,
+    /// When clients are hit.
+    pub(super) strikes: Instant,
+    pub(super) way_back: Option<WayHome>,
+    pub(super) ends: Instant,
+}
+
+/// How everything comes to stand as before.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct WayHome {
+    /// The site is back, or the line to it is whole.
+    pub(super) returns: Instant,
+    /// Mirrors begin to copy what was written meanwhile.
+    pub(super) copies: Instant,
+    /// Clients are moved home by plan, if they have been elsewhere.
+    pub(super) moves: Option<Instant>,
+}
+
+/// The moments of a run, since the end of its start-up.
+struct Moments {
+    begins: Span,
+    strikes: Span,
+    /// An operator fails over.
+    acts: Option<Span>,
+}
+
+impl Service {
+    /// The service that a scenario is under a strategy.
+    pub(super) fn new(scenario: &Scenario, strategy: Strategy) -> Result<Self, String> {
+        strategy.fits(scenario).map_err(|needs| format!("{} needs {needs}", strategy.word()))?;
+        let mut scenario =
+            if strategy == Strategy::Backup { alone(scenario, used(scenario))? } else { scenario.clone() };
+        (scenario.faults, scenario.chaos) = (Vec::new(), None);
+        scenario.phases.faults = FOR_LONG;
+        match strategy {
+            Strategy::ActivePassive => add_way_home(&mut scenario),
+            Strategy::DualWrite => add_reconciliation(&mut scenario),
+            Strategy::Stretch | Strategy::Backup => {}
+        }
+        let used = used(&scenario);
+        let site = site_of_brokers(&scenario.seen_from(used)).ok_or("there are no brokers")?;
+        Ok(Self { deployment: scenario.deployment(), scenario, strategy, used, site })
+    }
+
+    /// Up to when runs with a seed are alike, whatever comes.
+    pub(super) fn calm_until(&self, seed: u64) -> Instant {
+        self.at(begins(seed))
+    }
+
+    fn at(&self, moment: Span) -> Instant {
+        Instant::ZERO + self.scenario.phases.warm_up + moment
+    }
+
+    /// What happens, and when, in a run with this seed.
+    pub(super) fn course(&self, disaster: Disaster, operator: &Operator, seed: u64) -> Course {
+        let begins = begins(seed);
+        let strikes = if disaster == Disaster::NarrowThenDestroyed { begins + NARROW_FOR } else { begins };
+        let fails_over = self.strategy == Strategy::ActivePassive && disaster.takes_the_site();
+        let moments = Moments { begins, strikes, acts: fails_over.then(|| strikes + operator.reacts_after(seed)) };
+        let (mut faults, returns) = self.disaster(disaster, &moments, operator, seed);
+        let way_back = returns.and_then(|returns| self.way_home(returns, &moments, operator, &mut faults));
+        // What lasts for good is not waited for.
+        let last = faults.iter().map(Planned::end).filter(|end| *end < FOR_LONG).max().unwrap_or(strikes);
+        let ends = match way_back {
+            Some(WayHome { moves: Some(_), .. }) => last + operator.names.1 + COPIES,
+            Some(_) => last + COPIES,
+            None => last.max(strikes) + SETTLES,
+        };
+        Course { disaster, schedule: Schedule::new(faults), strikes: self.at(strikes), way_back, ends: self.at(ends) }
+    }
+
+    /// The disaster itself, and when it is over for those who want to go home; `None` if nobody does.
+    fn disaster(
+        &self,
+        disaster: Disaster,
+        moments: &Moments,
+        operator: &Operator,
+        seed: u64,
+    ) -> (Vec<Planned>, Option<Span>) {
+        let Moments { begins, strikes, acts } = *moments;
+        let around =
+            || Route { from: vec![Place::Site(self.site)], to: vec![], both_ways: true, ports: Ports::default() };
+        let goes_home = matches!(self.strategy, Strategy::ActivePassive | Strategy::DualWrite);
+        match disaster {
+            Disaster::Cut(length) => {
+                let cut = Fault::Cut { route: around(), mode: Mode::Silent };
+                let apart = self.strategy == Strategy::DualWrite;
+                (vec![Planned::new(strikes, length, cut)], apart.then(|| strikes + length))
+            }
+            Disaster::SiteLost | Disaster::SiteDestroyed | Disaster::NarrowThenDestroyed => {
+                let since = acts.map_or(strikes, |acts| acts + operator.names.1);
+                let returns = goes_home.then(|| since + Operator::draw(seed, 6, operator.returns));
+                let gone = returns.map_or(FOR_LONG, |returns| returns - strikes);
+                let mut faults = Vec::new();
+                if disaster == Disaster::NarrowThenDestroyed {
+                    let netem = narrow(&self.scenario.seen_from(self.used));
+                    faults.push(Planned::new(begins, NARROW_FOR, Fault::Impair { route: around(), netem }));
+                }
+                let hosts: Vec<_> = self.scenario.topology.hosts_of(self.site).collect();
+                for host in &hosts {
+                    let crash = Fault::HostCrash { host: HostSelector::Host(*host), unsynced: Unsynced::default() };
+                    faults.push(Planned::new(strikes, gone, crash));
+                }
+                let servers = self.deployment.processes.iter().filter(|process| process.is_server());
+                let gone_too =
+                    servers.filter(|process| hosts.contains(&process.host) && disaster != Disaster::SiteLost);
+                faults.extend(gone_too.map(|server| Planned::new(strikes, gone, lose_disk(server.id))));
+                (faults, returns)
+            }
+            Disaster::Emptied => {
+                let deployment = self.deployment.seen_from(self.used);
+                let empty = |(_, process)| Planned::new(strikes, Span::from_secs(5), lose_disk(process));
+                let apart = self.strategy == Strategy::DualWrite;
+                (deployment.brokers().map(empty).collect(), apart.then(|| strikes + Span::from_secs(5)))
+            }
+        }
+    }
+
+    /// What an operator does so that everything stands as before, once the site is back. Adds his steps to the faults.
+    fn way_home(
+        &self,
+        returns: Span,
+        moments: &Moments,
+        operator: &Operator,
+        faults: &mut Vec<Planned>,
+    ) -> Option<WayHome> {
+        let (first, last) = operator.names;
+        let way = |copies, moves: Option<Span>| WayHome {
+            returns: self.at(returns),
+            copies: self.at(copies),
+            moves: moves.map(|moves| self.at(moves)),
+        };
+        if self.strategy == Strategy::DualWrite {
+            let copies = returns + MIRRORS_AFTER;
+            let is_worker = |kind: &ProcessKind| matches!(kind, ProcessKind::Mirror { .. });
+            let workers = self.deployment.processes.iter().filter(|process| is_worker(&process.kind));
+            let start = |id| Fault::Start { process: ProcessSelector::Process(id) };
+            faults.extend(workers.map(|worker| Planned::new(copies, Span::ZERO, start(worker.id))));
+            return Some(way(copies, None));
+        }
+        let standby = self.scenario.mirrors.first()?.to;
+        let step = |at, cluster, fault| Planned { cluster, ..Planned::new(at, Span::ZERO, fault) };
+        let acts = moments.acts?;
+        let moves = returns + TRUSTED_AFTER;
+        // Whoever starts at the old site from then on finds the new one.
+        faults.push(step(acts, standby, Fault::Redirect { first: Span::ZERO, last: Span::ZERO }));
+        faults.push(step(acts, standby, Fault::FailOver { first, last }));
+        faults.push(step(moves, self.used, Fault::FailBack { first, last }));
+        if !self.scenario.mirrors.iter().any(Mirror::keeps_names) {
+            return Some(way(returns, Some(moves)));
+        }
+        let copies = returns + MIRRORS_AFTER;
+        for process in &self.deployment.processes {
+            let ProcessKind::Mirror { from, .. } = process.kind else { continue };
+            let process = ProcessSelector::Process(process.id);
+            faults.push(match from == standby {
+                true => Planned::new(copies, Span::ZERO, Fault::Start { process }),
+                false => Planned::new(acts, FOR_LONG, Fault::Kill { process }),
+            });
+        }
+        Some(way(copies, Some(moves)))
+    }
+
+    /// The clusters whose brokers are all gone with their disks.
+    pub(super) fn destroyed_by(&self, disaster: Disaster) -> impl Iterator<Item = ClusterId> {
+        let takes_disks = matches!(disaster, Disaster::SiteDestroyed | Disaster::NarrowThenDestroyed);
+        let is_here =
+            |host: faultline_types::id::HostId| self.scenario.topology.hosts[usize::from(host.0)].site == self.site;
+        let is_gone = move |cluster: &ClusterId| {
+            let brokers = self.scenario.seen_from(*cluster).cluster.kafka.brokers;
+            takes_disks && brokers.iter().all(|broker| is_here(broker.host))
+        };
+        self.scenario.cluster_ids().filter(is_gone)
+    }
+}
+
+fn begins(seed: u64) -> Span {
+    BEGINS + Operator::draw(seed, 5, (Span::ZERO, WITHIN))
+}
+
+fn lose_disk(process: faultline_types::id::ProcessId) -> Fault {
+    Fault::LoseDisk { process: ProcessSelector::Process(process) }
+}
+
+/// A mirror that copies what is written to the standby cluster home, unless there is one. It runs at home.
+fn add_way_home(scenario: &mut Scenario) {
+    let Some(there) = scenario.mirrors.first().cloned() else { return };
+    let is_back = |mirror: &Mirror| (mirror.from, mirror.to) == (there.to, there.from);
+    if !scenario.mirrors.iter().any(is_back) {
+        // Two that keep names would copy each other's copies: the one back begins when the other one has ended.
+        scenario.mirrors.push(mirror(scenario, (there.to, there.from), &there, there.keeps_names()));
+    }
+}
+
+/// Mirrors between all clusters, which somebody starts when they have to be put together.
+fn add_reconciliation(scenario: &mut Scenario) {
+    let ids: Vec<ClusterId> = scenario.cluster_ids().collect();
+    let pairs = ids.iter().flat_map(|from| ids.iter().map(move |to| (*from, *to))).filter(|(from, to)| from != to);
+    let like = Mirror {
+        from: ids[0],
+        to: ids[0],
+        workers: vec![],
+        config: scenario.mirror_defaults(ids[0]),
+        lag: LagBound::default(),
+        stands_by: true,
+    };
+    scenario.mirrors = pairs.map(|pair| mirror(scenario, pair, &like, true)).collect();
+}
+
+/// A mirror with one worker, beside its target.
+fn mirror(scenario: &Scenario, (from, to): (ClusterId, ClusterId), like: &Mirror, stands_by: bool) -> Mirror {
+    let target = scenario.seen_from(to).workload;
+    let mut config = like.config.clone();
+    config.connect.replication_factor = target.replication_factor;
+    Mirror { from, to, workers: vec![target.admin], config, lag: LagBound::default(), stands_by }
+}
+
+/// The cluster that is written to and does not stand by; of several the first.
+fn used(scenario: &Scenario) -> ClusterId {
+    let is_used = |id: &ClusterId| {
+        let workload = scenario.seen_from(*id).workload;
+        !workload.stands_by && workload.records_per_second > 0
+    };
+    scenario.cluster_ids().find(is_used).unwrap_or(scenario.cluster_id)
+}
+
+/// The scenario with that cluster only.
+fn alone(scenario: &Scenario, cluster: ClusterId) -> Result<Scenario, String> {
+    let clusters = scenario.cluster_ids().filter(|id| *id != cluster).collect();
+    scenario
+        .without(&Removal { clusters, ..Removal::default() })
+        .ok_or_else(|| "the cluster cannot stand alone".to_owned())
+}
+
+fn site_of_brokers(scenario: &Scenario) -> Option<SiteId> {
+    let mut count: BTreeMap<SiteId, usize> = BTreeMap::new();
+    for broker in &scenario.cluster.kafka.brokers {
+        *count.entry(scenario.topology.hosts[usize::from(broker.host.0)].site).or_default() += 1;
+    }
+    // Of several with as many the first.
+    count.into_iter().rev().max_by_key(|(_, brokers)| *brokers).map(|(site, _)| site)
+}
+
+/// A line that carries less than the records of the cluster.
+fn narrow(scenario: &Scenario) -> Netem {
+    let workload = &scenario.workload;
+    let bits = u64::from(workload.records_per_second) * u64::from(workload.record_size) * 8;
+    let rate = (bits * NARROW_PERCENT / 100).max(8_000);
+    let queue = (rate / 8 / PACKET / QUEUE_PER_SECOND).max(10);
+    Netem { rate: Some(rate), limit: Some(u32::try_from(queue).unwrap_or(u32::MAX)), shared: true, ..Netem::default() }
+}

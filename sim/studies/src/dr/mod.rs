@@ -1,0 +1,80 @@
+//! Disaster recovery: RTO, RPO, lost records and failback of each strategy.
+//!
+//! [`strategy`] maps strategies to scenarios, [`disaster`] lists the disasters, and `course` schedules one with the
+//! operator's response. `recovery` derives the RTO from the run's impact, `witness` follows records across clusters, and
+//! [`figures`] holds the results.
+
+mod backup;
+mod course;
+pub mod disaster;
+pub mod figures;
+mod recovery;
+pub mod strategy;
+mod witness;
+
+use std::ops::ControlFlow;
+
+use faultline_analysis::impact::Recorder;
+use faultline_engine::kernel::Observer;
+use faultline_run::run::Run;
+use faultline_scenario::Scenario;
+use faultline_scenario::schedule::Schedule;
+use faultline_types::observation::Observed;
+use faultline_types::time::{Instant, Span};
+
+use self::course::Service;
+use self::disaster::{Disaster, Operator};
+use self::figures::Figures;
+use self::strategy::Strategy;
+use self::witness::Witness;
+
+/// Runs a scenario through each of the disasters and returns the results in the same order. The time before the disaster is
+/// simulated once for all of them.
+///
+/// # Errors
+/// The scenario does not support this strategy; the text says what it lacks.
+pub fn measure(
+    scenario: &Scenario,
+    strategy: Strategy,
+    disasters: &[Disaster],
+    operator: &Operator,
+    seed: u64,
+) -> Result<Vec<Figures>, String> {
+    let service = Service::new(scenario, strategy)?;
+    // The backup strategy has one cluster, and the mirrors added for failback keep no copies before it.
+    let copies = strategy.copies(if strategy == Strategy::Backup { &service.scenario } else { scenario });
+    let go_on = &mut |_| ControlFlow::Continue(());
+    let mut so_far = Observers { witness: Witness::new(&service), recorder: Recorder::new(&service.scenario) };
+    let mut calm = Run::new(service.scenario.clone(), seed, &Schedule::default()).without_laws();
+    calm.advance_to(service.calm_until(seed), &mut so_far, go_on);
+    let after = |disaster: &Disaster| {
+        let course = service.course(*disaster, operator, seed);
+        let mut observers =
+            Observers { witness: so_far.witness.facing(&course, &service), recorder: so_far.recorder.clone() };
+        let mut run = calm.with_schedule(&course.schedule);
+        run.advance_to(course.ends, &mut observers, &mut |_| ControlFlow::Continue(()));
+        let (end, bytes) = (run.now(), run.simulation().bytes_between_sites());
+        let finished = run.finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Break(()));
+        let Observers { witness, recorder } = observers;
+        let measured = witness.figures(&course, &recorder.finish(end, &finished.judgement, &finished.clusters), end);
+        let figures = match strategy {
+            Strategy::Backup => backup::figures(measured, &witness, &service, &course, operator, seed),
+            Strategy::ActivePassive | Strategy::DualWrite | Strategy::Stretch => measured,
+        };
+        let an_hour = Span::from_secs(3_600).scaled(bytes, (end - Instant::ZERO).as_ns().max(1));
+        Figures { between_sites: an_hour.as_ns(), copies, ..figures }
+    };
+    Ok(disasters.iter().map(after).collect())
+}
+
+struct Observers {
+    witness: Witness,
+    recorder: Recorder,
+}
+
+impl Observer for Observers {
+    fn observe(&mut self, seen: &Observed) {
+        self.witness.observe(seen);
+        self.recorder.observe(seen);
+    }
+}

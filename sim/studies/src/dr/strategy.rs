@@ -1,0 +1,114 @@
+//! How a service is made to outlast a disaster.
+
+use faultline_scenario::{Scenario, library};
+use faultline_types::id::ClusterId;
+
+/// A strategy.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Strategy {
+    /// A cluster that is used, and one that it is mirrored into. An operator fails over.
+    ActivePassive,
+    /// Applications write every record to two clusters.
+    DualWrite,
+    /// One cluster over the sites.
+    Stretch,
+    /// One cluster, and copies of its records in an object store.
+    Backup,
+}
+
+impl Strategy {
+    /// All of them, in the order of the table.
+    pub const ALL: [Self; 4] = [Self::Stretch, Self::DualWrite, Self::ActivePassive, Self::Backup];
+
+    /// The word for it.
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::ActivePassive => "active-passive",
+            Self::DualWrite => "dual-write",
+            Self::Stretch => "stretch",
+            Self::Backup => "backup",
+        }
+    }
+
+    /// What tables of strategies say of it: recovery time and recovery point.
+    pub fn adjectives(self) -> (&'static str, &'static str) {
+        match self {
+            Self::ActivePassive => ("minutes to hours", "~0 to minutes"),
+            Self::DualWrite => ("~0 (seconds)", "~0 (seconds)"),
+            Self::Stretch => ("very low", "0"),
+            Self::Backup => ("hours to days", "hours to days"),
+        }
+    }
+
+    /// The built-in scenario that shows it. A backup is that of the active cluster of a pair.
+    pub fn built_in(self) -> &'static str {
+        match self {
+            Self::ActivePassive | Self::Backup => "dr-active-passive",
+            Self::DualWrite => "dr-dual-write",
+            Self::Stretch => "dr-stretch",
+        }
+    }
+
+    /// Whether a scenario is one for this strategy.
+    ///
+    /// # Errors
+    /// What it would need.
+    pub fn fits(self, scenario: &Scenario) -> Result<(), &'static str> {
+        let stands_by = scenario.mirrors.iter().any(|mirror| scenario.seen_from(mirror.to).workload.stands_by);
+        let writes = |id| scenario.seen_from(id).workload.records_per_second > 0;
+        match self {
+            Self::ActivePassive if !stands_by => {
+                Err("a mirror into a cluster whose `workload` has `begins: fail-over`")
+            }
+            Self::DualWrite if scenario.others.is_empty() || !scenario.mirrors.is_empty() => {
+                Err("two clusters without a mirror, with producers of their own")
+            }
+            Self::Stretch if !scenario.others.is_empty() => Err("one cluster"),
+            Self::Stretch if scenario.topology.sites.len() < 2 => Err("several sites"),
+            _ if !scenario.cluster_ids().any(writes) => Err("producers"),
+            _ => Ok(()),
+        }
+    }
+
+    /// A scenario as this strategy uses it. Whose clusters are mirrored one way has clients that wait beside the copies until somebody fails
+    /// over, also where the scenario has them at work from the beginning, as files about MirrorMaker say nothing of clients. The names are of
+    /// the clusters whose clients wait now.
+    pub fn adapted(self, scenario: &Scenario) -> (Scenario, Vec<String>) {
+        let sources: Vec<ClusterId> = scenario.mirrors.iter().map(|mirror| mirror.from).collect();
+        let is_copy = |id| !sources.contains(&id) && scenario.mirrors.iter().any(|mirror| mirror.to == id);
+        let mut waiting = Vec::new();
+        let adapted = scenario.in_each_cluster(|own| {
+            if self == Self::ActivePassive && is_copy(own.cluster_id) && !own.workload.stands_by {
+                own.workload.stands_by = true;
+                waiting.push(own.cluster_name.clone());
+            }
+        });
+        (adapted, waiting)
+    }
+
+    /// How many copies of a record it keeps.
+    pub(super) fn copies(self, scenario: &Scenario) -> u64 {
+        let replicas = |id| u64::from(scenario.seen_from(id).workload.replication_factor);
+        let mirrored = scenario.mirrors.iter().map(|mirror| u64::from(mirror.config.connect.replication_factor));
+        let written = scenario.cluster_ids().filter(|id| !scenario.seen_from(*id).workload.stands_by).map(replicas);
+        written.chain(mirrored).sum::<u64>() + u64::from(self == Self::Backup)
+    }
+
+    /// The built-in scenario, read.
+    ///
+    /// # Panics
+    /// Never: a test reads them all.
+    pub fn scenario(self) -> Scenario {
+        let entry = library::find(self.built_in()).expect("the library has the strategies' scenarios");
+        entry.scenario().expect("every scenario of the library is valid")
+    }
+}
+
+#[test]
+fn clients_beside_the_copy_wait_for_the_fail_over() {
+    let mirrored = Scenario::library("mirror-wan-cut").expect("it is in the library");
+    let (adapted, waiting) = Strategy::ActivePassive.adapted(&mirrored);
+    assert_eq!(waiting, ["standby"]);
+    assert_eq!(Strategy::ActivePassive.fits(&adapted), Ok(()));
+    assert_eq!(Strategy::Backup.adapted(&mirrored), (mirrored, Vec::new()));
+}

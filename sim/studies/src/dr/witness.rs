@@ -1,0 +1,327 @@
+//! Follows each record across clusters: whether it was acknowledged, mirrored and read, and where it survives.
+//!
+//! The [`Impact`] counts losses within one cluster. After a disaster, what matters is whether a record is present in the
+//! cluster where service continues.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_analysis::impact::Impact;
+use faultline_engine::kernel::Observer;
+use faultline_scenario::deployment::{Process, ProcessKind};
+use faultline_scenario::mirror::Mirror;
+use faultline_types::id::{ClusterId, Group, ProcessId, Topic, TopicPartition, ValueId};
+use faultline_types::observation::{Observation, Observed};
+use faultline_types::time::{Instant, Span};
+
+use super::course::{Course, Service, WayHome};
+use super::disaster::Disaster;
+use super::figures::{Figures, WayBack};
+use super::recovery::Outages;
+use super::strategy::Strategy;
+
+/// Which record: whose producers wrote it, and which of theirs. What applications write to several clusters is one record.
+type Record = (ClusterId, ValueId);
+
+#[derive(Clone, Copy, Debug)]
+enum Part {
+    Producer,
+    Consumer,
+    /// Reads this cluster.
+    Mirror(ClusterId),
+    Other,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Member {
+    cluster: ClusterId,
+    part: Part,
+    /// Which application it is an instance of: a consumer group is one, wherever it reads, and so are the n-th consumers of clusters of which one is used.
+    application: usize,
+    /// Whether it is at the site that is hit.
+    is_hit: bool,
+}
+
+/// Who read a record before the site was back, a bit for each kind of reader; see [`Witness::reader`].
+type Readers = u8;
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Fate {
+    acknowledged: Option<Instant>,
+    /// When a mirror had it acknowledged at its target.
+    copied: Option<Instant>,
+    /// Some consumer got it.
+    read: bool,
+    readers: Readers,
+    /// In which clusters it came to stand before the site was back, and since; a bit for each.
+    before: u8,
+    since: u8,
+}
+
+/// What is remembered of a run.
+#[derive(Clone, Debug)]
+pub(super) struct Witness {
+    strikes: Instant,
+    /// When the site is back, and when clients are moved home; never where nobody thinks of that.
+    returns: Instant,
+    moves: Instant,
+    used: ClusterId,
+    /// Of all clusters, and of those whose brokers are gone with their disks, a bit for each.
+    clusters: u8,
+    destroyed: u8,
+    emptied: u8,
+    /// Records of all clusters are of one origin: each is written to several.
+    is_written_twice: bool,
+    /// Copies have the names of what they are copies of, and records tell whose they are.
+    keeps_names: bool,
+    members: Vec<Member>,
+    records: BTreeMap<Record, Fate>,
+    /// What each application got, and how much of it again: after the disaster, and once it was moved home.
+    got: BTreeSet<(usize, Record)>,
+    again: [u64; 2],
+    /// First start of each producer.
+    started: BTreeMap<ProcessId, Instant>,
+    /// When the youngest record was acknowledged that each cluster has of a partition.
+    youngest: BTreeMap<(ClusterId, TopicPartition), Instant>,
+    /// What mirrors brought on the way back.
+    duplicates: u64,
+    reordered: u64,
+    /// When the last record came that one cluster had written while the other was away.
+    filled: Option<Instant>,
+    /// Time between two sends of one producer to one partition.
+    pause: Span,
+}
+
+impl Witness {
+    /// Nothing has happened yet, and nobody knows what will.
+    pub(super) fn new(service: &Service) -> Self {
+        let scenario = &service.scenario;
+        let mut applications: Vec<(Option<Group>, u32)> = Vec::new();
+        let mut application = |process: &Process| {
+            let own = match &process.kind {
+                ProcessKind::Consumer { group: Some(group), .. } => (Some(group.clone()), 0),
+                ProcessKind::Consumer { ordinal, .. } if service.strategy == Strategy::ActivePassive => {
+                    (None, *ordinal)
+                }
+                _ => (None, process.id.0.into()),
+            };
+            applications.iter().position(|known| *known == own).unwrap_or_else(|| {
+                applications.push(own);
+                applications.len() - 1
+            })
+        };
+        let member = |process: &Process| {
+            let part = match &process.kind {
+                ProcessKind::Producer { .. } => Part::Producer,
+                ProcessKind::Consumer { .. } => Part::Consumer,
+                ProcessKind::Mirror { from, .. } => Part::Mirror(*from),
+                _ => Part::Other,
+            };
+            let is_hit = scenario.topology.hosts[usize::from(process.host.0)].site == service.site;
+            Member { cluster: process.cluster, part, application: application(process), is_hit }
+        };
+        let workload = &scenario.workload;
+        let partitions = u64::from(workload.topics) * u64::from(workload.partitions);
+        Self {
+            strikes: Instant::MAX,
+            returns: Instant::MAX,
+            moves: Instant::MAX,
+            used: service.used,
+            clusters: scenario.cluster_ids().fold(0, |all, id| all | bit(id)),
+            destroyed: 0,
+            emptied: 0,
+            is_written_twice: service.strategy == Strategy::DualWrite,
+            keeps_names: scenario.mirrors.iter().any(Mirror::keeps_names),
+            members: scenario.deployment().processes.iter().map(member).collect(),
+            records: BTreeMap::new(),
+            got: BTreeSet::new(),
+            again: [0; 2],
+            started: BTreeMap::new(),
+            youngest: BTreeMap::new(),
+            duplicates: 0,
+            reordered: 0,
+            filled: None,
+            pause: workload.interval(workload.producer_count()) * partitions,
+        }
+    }
+
+    /// The same witness from now on, to whom this will happen.
+    pub(super) fn facing(&self, course: &Course, service: &Service) -> Self {
+        Self {
+            strikes: course.strikes,
+            returns: course.way_back.map_or(Instant::MAX, |way| way.returns),
+            moves: course.way_back.and_then(|way| way.moves).unwrap_or(Instant::MAX),
+            destroyed: service.destroyed_by(course.disaster).fold(0, |all, id| all | bit(id)),
+            emptied: if course.disaster == Disaster::Emptied { bit(service.used) } else { 0 },
+            ..self.clone()
+        }
+    }
+
+    /// The origin of a record that was found in a topic of a cluster.
+    fn record(&self, cluster: ClusterId, topic: Topic, value: ValueId) -> Record {
+        let origin = if self.keeps_names { value.home() } else { topic.source().unwrap_or(cluster) };
+        (if self.is_written_twice { ClusterId(0) } else { origin }, value)
+    }
+
+    /// The kind of a reader: whether it read before the disaster, at the site that is hit, from the cluster that is used.
+    fn reader(&self, member: &Member, at: Instant) -> Readers {
+        let kind =
+            u8::from(at < self.strikes) << 2 | u8::from(member.is_hit) << 1 | u8::from(member.cluster == self.used);
+        if at < self.returns { 1 << kind } else { 0 }
+    }
+
+    /// Whether a record was read where it still stands, by somebody who is not gone.
+    fn stands(&self, fate: &Fate, course: &Course) -> bool {
+        let counts = |kind: &u8| {
+            let is_gone = course.disaster.takes_the_site() && kind & 2 != 0;
+            // What was read before somebody emptied the topics is there no more.
+            let is_emptied = self.emptied != 0 && kind & 4 != 0 && kind & 1 != 0;
+            !is_gone && !is_emptied
+        };
+        (0..8).filter(counts).any(|kind| fate.readers & 1 << kind != 0)
+    }
+
+    /// When records were acknowledged before the disaster, for who keeps copies elsewhere.
+    pub(super) fn acknowledged(&self) -> impl Iterator<Item = Instant> {
+        let times = self.records.values().filter_map(|fate| fate.acknowledged);
+        times.filter(|at| *at < self.strikes)
+    }
+
+    /// Returns the results of a run that ended at `end`, except for traffic and copies.
+    pub(super) fn figures(&self, course: &Course, impact: &Impact, end: Instant) -> Figures {
+        let outages = Outages::new(impact, &self.started, self.pause, end);
+        let (rto, write_outage) = (outages.recovery_time(self.strikes), impact.write_outage());
+        let mut figures = Figures { rto, write_outage, again: self.again[0], ..Figures::default() };
+        let mut oldest: Option<Instant> = None;
+        for fate in self.records.values() {
+            let Some(acknowledged) = fate.acknowledged else { continue };
+            let is_there = self.stands(fate, course) || fate.copied.is_some_and(|copied| copied < self.returns);
+            if is_there {
+                figures.skipped += u64::from(!fate.read);
+            } else if acknowledged < self.strikes {
+                oldest = Some(oldest.map_or(acknowledged, |oldest| oldest.min(acknowledged)));
+                match course.disaster {
+                    Disaster::SiteLost => figures.stranded += 1,
+                    _ => figures.lost += 1,
+                }
+            }
+            figures.apart += u64::from(self.is_apart(self.kept(fate)));
+        }
+        figures.rpo = oldest.map_or(Span::ZERO, |oldest| self.strikes - oldest);
+        if let Disaster::Cut(length) = course.disaster {
+            figures.behind = self.behind(self.strikes + length);
+        }
+        figures.back = course.way_back.map(|way| self.way_back(way, &outages));
+        figures
+    }
+
+    fn way_back(&self, way: WayHome, outages: &Outages) -> WayBack {
+        // What was written last is still on its way when the run ends.
+        let settled = way.moves.unwrap_or(way.copies);
+        let is_left = |fate: &&Fate| self.is_apart(self.kept(fate) | fate.since);
+        let old = self.records.values().filter(|fate| fate.acknowledged.is_some_and(|at| at < settled));
+        WayBack {
+            copied: self.filled.map(|filled| filled.since(way.copies)),
+            rto: way.moves.and_then(|moves| outages.recovery_time(moves)),
+            left: old.filter(is_left).count() as u64,
+            duplicates: self.duplicates,
+            reordered: self.reordered,
+            again: self.again[1],
+        }
+    }
+
+    /// In which clusters a record still stands of those that it had come to before the site was back.
+    fn kept(&self, fate: &Fate) -> u8 {
+        let is_old = fate.acknowledged.is_some_and(|at| at < self.strikes);
+        fate.before & !self.destroyed & !if is_old { self.emptied } else { 0 }
+    }
+
+    /// Whether something is in some of the clusters, and not in all.
+    fn is_apart(&self, has: u8) -> bool {
+        has != 0 && has != self.clusters
+    }
+
+    /// What was acknowledged at a moment and not copied by then.
+    fn behind(&self, now: Instant) -> Option<(u64, Span)> {
+        if self.is_written_twice || !self.members.iter().any(|member| matches!(member.part, Part::Mirror(_))) {
+            return None;
+        }
+        let waits = |fate: &&Fate| fate.copied.is_none_or(|copied| copied > now);
+        let missing = self.records.values().filter(waits).filter_map(|fate| fate.acknowledged).filter(|at| *at <= now);
+        let (count, oldest) = missing.fold((0, now), |(count, oldest), at| (count + 1, oldest.min(at)));
+        Some((count, now - oldest))
+    }
+
+    /// A record came to a cluster: from a producer, or through a mirror.
+    fn arrived(
+        &mut self,
+        (cluster, partition): (ClusterId, TopicPartition),
+        record: Record,
+        seen: &Observed,
+        copied: bool,
+    ) {
+        let fate = self.records.get(&record).copied().unwrap_or_default();
+        let is_new = (self.kept(&fate) | fate.since) & bit(cluster) == 0;
+        let partition = TopicPartition { topic: partition.topic.original(), ..partition };
+        let youngest = self.youngest.entry((cluster, partition)).or_default();
+        let acknowledged = fate.acknowledged.unwrap_or(seen.at);
+        if copied && seen.at >= self.returns {
+            self.duplicates += u64::from(!is_new);
+            if is_new && acknowledged < self.returns {
+                self.filled = Some(seen.at);
+                self.reordered += u64::from(acknowledged < *youngest);
+            }
+        }
+        *youngest = acknowledged.max(*youngest);
+        let before = seen.at < self.returns;
+        let fate = self.records.entry(record).or_default();
+        *(if before { &mut fate.before } else { &mut fate.since }) |= bit(cluster);
+        if copied {
+            fate.copied.get_or_insert(seen.at);
+        } else {
+            fate.acknowledged.get_or_insert(seen.at);
+        }
+    }
+}
+
+/// The bit that stands for a cluster; those beyond the eighth have none, and are not compared.
+fn bit(ClusterId(cluster): ClusterId) -> u8 {
+    1u8.checked_shl(cluster.into()).unwrap_or(0)
+}
+
+impl Observer for Witness {
+    fn observe(&mut self, seen: &Observed) {
+        let ProcessId(process) = seen.process;
+        let Some(member) = self.members.get(usize::from(process)).copied() else { return };
+        let cluster = member.cluster;
+        match (&seen.what, member.part) {
+            (Observation::SendOk { partition, value, .. }, Part::Producer) => {
+                let record = self.record(cluster, partition.topic, *value);
+                self.arrived((cluster, *partition), record, seen, false);
+            }
+            (Observation::Up, Part::Producer) => {
+                self.started.entry(seen.process).or_insert(seen.at);
+            }
+            // Workers keep notes of their own in other topics.
+            (Observation::SendOk { partition, value, .. }, Part::Mirror(from))
+                if partition.topic.source() == Some(from) || self.keeps_names && partition.topic.0 < Topic::MOST =>
+            {
+                let record = self.record(cluster, partition.topic, *value);
+                self.arrived((cluster, *partition), record, seen, true);
+            }
+            (Observation::Poll { partition, values, .. }, Part::Consumer) => {
+                let reader = self.reader(&member, seen.at);
+                for value in values.iter() {
+                    let record = self.record(cluster, partition.topic, *value);
+                    let fate = self.records.entry(record).or_default();
+                    fate.read = true;
+                    fate.readers |= reader;
+                    let is_new = self.got.insert((member.application, record));
+                    if !is_new && seen.at >= self.strikes {
+                        self.again[usize::from(seen.at >= self.moves)] += 1;
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,334 @@
+//! The rig of a measured run of Kafka as a scenario: brokers and ZooKeeper servers over two sites, and at each site a host with
+//! two producers and a consumer.
+
+use std::cmp::Ordering;
+use std::collections::BTreeMap;
+
+use faultline_scenario::Scenario;
+use faultline_scenario::cluster::{Broker, Cluster, Kafka, ZooKeeper, ZooKeeperServer};
+use faultline_scenario::expect::Expect;
+use faultline_scenario::fault::{Fault, HostSelector, Place, Ports, ProcessSelector, Route};
+use faultline_scenario::monitoring::Monitoring;
+use faultline_scenario::netem::Netem;
+use faultline_scenario::scenario::{Phases, Restart, Rollback, Tcp};
+use faultline_scenario::schedule::Planned;
+use faultline_scenario::topology::{Clock, Disk, Host, Link, SiteId, Topology};
+use faultline_scenario::units::Share;
+use faultline_scenario::workload::{ClientGroup, Workload};
+use faultline_types::id::{BrokerId, ClusterId, HostId, Sid};
+use faultline_types::kafka::config::{BrokerConfig, ConsumerConfig, ProducerConfig};
+use faultline_types::kafka::release::KafkaRelease;
+use faultline_types::ports::KAFKA_PORT;
+use faultline_types::time::Span;
+use faultline_types::zk::config::ZooKeeperConfig;
+use faultline_types::zk::release::ZooKeeperRelease;
+
+use super::lab::{KafkaRun, Starts};
+use super::story::Site;
+use crate::fidelity::rig::{BRIDGE, HEAD_START, RAM_DISK, START_UP};
+
+/// From the last start of a process until faults begin: topics are created, and traffic flows for 10 s.
+const STEADY: Span = Span::from_secs(20);
+/// Jitter of the line between the sites.
+const JITTER: Span = Span::from_us(200);
+/// `mkfs.ext4` gives an image of 400 MB blocks of this many bytes.
+const SMALL_BLOCK: u64 = 1_024;
+/// What a filled disk has left, bytes.
+const LEFT: u64 = 1_000_000;
+/// The supervisor of the rig starts a broker this long after its exit.
+const SUPERVISOR: Span = Span::from_secs(5);
+/// `initLimit` and `syncLimit` of every run.
+const LIMITS: (u32, u32) = (10, 5);
+/// `request.timeout.ms` and `delivery.timeout.ms` of the impatient producers.
+const IMPATIENT: (u32, u32) = (10_000, 30_000);
+/// `buffer.memory` of all producers.
+const BUFFER: u64 = 67_108_864;
+
+/// An earlier cut, and the time after it: longer than followers may lag (30 s) and than leaders take to see it (15 s). Every leader then
+/// asks the controller for ISRs.
+const EARLIER_CUT: (Span, Span) = (Span::from_secs(46), Span::from_secs(60));
+
+/// The rig of `run` as a scenario in which the fault begins `at` after the warm-up, or later if the cluster had been through another
+/// fault before: the brokers' connections to the controller, which they make when they first ask it for an ISR, stand then, and what
+/// is sent on them in the fault arrives when TCP retransmits it. Runs of a cluster were mostly of one kind, and a cut of the line also
+/// leaves its mark on what the kernels know of round trips.
+///
+/// # Errors
+/// What the run did cannot be expressed.
+pub fn scenario(run: &KafkaRun, at: Span) -> Result<Scenario, String> {
+    let duration = Span::from_us((run.duration_ms().max(0.0) * 1_000.0) as u64);
+    let starts = run.starts();
+    let least = starts.least().map_or(Span::ZERO, |took| beyond(took, START_UP));
+    let start_up = (START_UP.0 + least, START_UP.1 + least);
+    let Events { faults, supervised, started } = events(run)?;
+    let earlier = run.nth_in_cluster.is_some_and(|nth| nth > 1).then(|| {
+        let same = faults.first().filter(|_| run.cuts_line() && sessions_outlive_cuts(run));
+        // Not `at`: brokers ping ZooKeeper in step with their last request, and the fault would always come at the same point of that.
+        Planned::new(Span::ZERO, EARLIER_CUT.0, same.cloned().unwrap_or_else(cut_between_brokers))
+    });
+    let at = if earlier.is_some() { at + EARLIER_CUT.0 + EARLIER_CUT.1 } else { at };
+    let faults: Vec<Planned> = faults
+        .into_iter()
+        .map(|fault| {
+            let late = down_longer(&fault, &starts, start_up);
+            Planned::new(at, duration + late, fault)
+        })
+        .collect();
+    let late =
+        started.and_then(|broker| starts.brokers.get(&broker)).map_or(Span::ZERO, |took| beyond(*took, start_up));
+    let longest = faults.iter().map(|fault| fault.duration).max().unwrap_or(duration);
+    let supervisor = SUPERVISOR + starts.later.map_or(Span::ZERO, |took| beyond(took, start_up));
+    Ok(Scenario {
+        name: "rig".to_owned(),
+        description: format!("The rig of the measured case {}.", run.case),
+        topology: topology(run),
+        cluster: cluster(run)?,
+        workload: workload(run)?,
+        supervisor: if supervised { Restart::After(supervisor) } else { Restart::Never },
+        start_up,
+        broker_start_up: None,
+        tcp: Tcp::default(),
+        phases: Phases {
+            warm_up: HEAD_START + start_up.1 + STEADY,
+            faults: at + longest.max(duration + late),
+            quiet_hold: Span::from_secs(60),
+            quiet_limit: None,
+            // The brokers start when those of the measured run did.
+            random_timers: false,
+        },
+        faults: earlier.into_iter().chain(faults).collect(),
+        chaos: None,
+        expect: Expect::default(),
+        monitoring: Monitoring { hosts: Some(Vec::new()), ..Monitoring::default() },
+        rollback: Rollback { restart: started.map(broker).into_iter().collect() },
+        demonstrates: None,
+        not_simulated: Vec::new(),
+        cluster_id: ClusterId::default(),
+        cluster_name: String::new(),
+        others: Vec::new(),
+        mirrors: Vec::new(),
+    })
+}
+
+/// How much longer than the mean of `start_up` a start took that took `ms`.
+fn beyond(ms: f64, start_up: (Span, Span)) -> Span {
+    Span::from_ms(ms.max(0.0) as u64).saturating_sub((start_up.0 + start_up.1).scaled(1, 2))
+}
+
+/// How much longer than the fault a killed process stays down, so that it is back when it was in the measured run.
+fn down_longer(fault: &Fault, starts: &Starts, start_up: (Span, Span)) -> Span {
+    let took = match fault {
+        Fault::Kill { process: ProcessSelector::Broker(id) } => starts.brokers.get(&(id.0 as u8)),
+        Fault::Kill { process: ProcessSelector::ZooKeeper(sid) } => starts.servers.get(&sid.0),
+        _ => None,
+    };
+    took.map_or(Span::ZERO, |took| beyond(*took, start_up))
+}
+
+fn broker(id: u8) -> ProcessSelector {
+    ProcessSelector::Broker(BrokerId(i32::from(id)))
+}
+
+/// Hosts in their order: brokers, ZooKeeper servers, a host for the clients of each site.
+fn topology(run: &KafkaRun) -> Topology {
+    let block = if run.words().any(|word| word == "ext4") { SMALL_BLOCK } else { RAM_DISK.block };
+    let host = |name: String, site: Site| Host {
+        name: format!("{name}.{}", site.name().to_lowercase()),
+        site: SiteId(site as u16),
+        disk: Disk { block, ..RAM_DISK },
+        clock: Clock::default(),
+        thread_delay: Host::THREAD_DELAY,
+        tcp: None,
+    };
+    let brokers = run.topology.brokers.iter().map(|(id, site)| host(format!("kafka{id}"), *site));
+    let servers = run.topology.zookeepers.iter().map(|(id, site)| host(format!("zk{id}"), *site));
+    let clients = Site::ALL.iter().map(|site| host("app".to_owned(), *site));
+    let delay = BRIDGE * 2 + Span::from_us((run.topology.one_way_ms.max(0.0) * 1_000.0) as u64);
+    let wan = Netem { jitter: JITTER, keep_order: true, ..Netem::delay(delay) };
+    let link = |from, to| Link { from: SiteId(from), to: SiteId(to), netem: wan.clone() };
+    Topology {
+        sites: Site::ALL.iter().map(|site| site.name().to_lowercase()).collect(),
+        hosts: brokers.chain(servers).chain(clients).collect(),
+        lan: Netem::delay(BRIDGE * 2),
+        loopback: Netem::delay(Topology::LOOPBACK_DELAY),
+        links: vec![link(0, 1), link(1, 0)],
+    }
+}
+
+/// The host of the clients of a site.
+fn clients(run: &KafkaRun, site: Site) -> HostId {
+    HostId((run.topology.brokers.len() + run.topology.zookeepers.len()) as u16 + site as u16)
+}
+
+/// The ZooKeeper servers, started so that the recorded one leads. Of servers without history the highest id wins that is there when a
+/// quorum is: the leader comes first, then those below it, then the rest. A leader whose id is too low for that trades it for the
+/// lowest one that can win.
+fn servers(run: &KafkaRun) -> Vec<ZooKeeperServer> {
+    let sids = || run.topology.zookeepers.keys().copied();
+    let wins = sids().nth(sids().count() / 2).map_or(run.zk_leader0, |lowest| lowest.max(run.zk_leader0));
+    let place = |(host, recorded): (u16, u8)| {
+        let sid = match recorded {
+            _ if recorded == run.zk_leader0 => wins,
+            _ if recorded == wins => run.zk_leader0,
+            _ => recorded,
+        };
+        let start = match sid.cmp(&wins) {
+            Ordering::Equal => Span::ZERO,
+            Ordering::Less => HEAD_START,
+            Ordering::Greater => HEAD_START * 2,
+        };
+        ZooKeeperServer { sid: Sid(sid), host: HostId(host), start }
+    };
+    let mut servers: Vec<_> = (run.topology.brokers.len() as u16..).zip(sids()).map(place).collect();
+    servers.sort_by_key(|server| server.sid);
+    servers
+}
+
+fn cluster(run: &KafkaRun) -> Result<Cluster, String> {
+    let unknown = |expected: String| format!("`versions`: expected {expected}");
+    let zookeeper_release = ZooKeeperRelease::parse(&run.versions.zookeeper).map_err(unknown)?;
+    let kafka_release = KafkaRelease::parse(&run.versions.kafka).map_err(unknown)?;
+    let servers = servers(run);
+    let (mut zookeeper, mut config) = (
+        ZooKeeperConfig { tick_time: 2_000, init_limit: LIMITS.0, sync_limit: LIMITS.1, ..zookeeper_release.server() },
+        kafka_release.broker(),
+    );
+    for (name, value) in settings(run) {
+        if name.contains('.') {
+            config.set(name, &value).map_err(|error| error.to_string())?;
+        } else if ["tickTime", "initLimit", "syncLimit"].contains(&name) {
+            zookeeper.set(name, &value).map_err(|error| error.to_string())?;
+        }
+    }
+    let placed = |(host, (id, site)): (u16, (&u8, &Site))| {
+        let mut config = BrokerConfig { broker_id: i32::from(*id), ..config.clone() };
+        config.set("broker.rack", &site.name().to_lowercase()).map_err(|error| error.to_string())?;
+        let zookeeper_connect = servers.iter().map(|server| server.sid).collect();
+        Ok(Broker { id: BrokerId(i32::from(*id)), host: HostId(host), zookeeper_connect, config })
+    };
+    let brokers = (0..).zip(&run.topology.brokers).map(placed).collect::<Result<_, String>>()?;
+    Ok(Cluster {
+        kafka: Kafka { version: kafka_release.to_string(), defects: kafka_release.defects(), brokers, quorum: None },
+        zookeeper: ZooKeeper {
+            version: zookeeper_release.to_string(),
+            defects: zookeeper_release.defects(),
+            config: zookeeper,
+            servers,
+        },
+    })
+}
+
+/// Whether brokers keep their sessions when the line is cut: neither site has a quorum, and ZooKeeper's leader notices that first.
+/// Otherwise other brokers may lead and be the controller after an earlier cut.
+fn sessions_outlive_cuts(run: &KafkaRun) -> bool {
+    let number =
+        |name: &str, default: u64| settings(run).get(name).and_then(|value| value.parse().ok()).unwrap_or(default);
+    let servers = &run.topology.zookeepers;
+    let has_quorum = |site: &Site| 2 * servers.values().filter(|of| *of == site).count() > servers.len();
+    !Site::ALL.iter().any(has_quorum)
+        && (u64::from(LIMITS.1) + 1) * number("tickTime", 2_000) < number("zookeeper.session.timeout.ms", 18_000)
+}
+
+/// The recorded settings, written as in a configuration file.
+fn settings(run: &KafkaRun) -> BTreeMap<&str, String> {
+    let text = |value: &serde_json::Value| value.as_str().map_or_else(|| value.to_string(), ToOwned::to_owned);
+    run.parameters.iter().map(|(name, value)| (name.as_str(), text(value))).collect()
+}
+
+fn workload(run: &KafkaRun) -> Result<Workload, String> {
+    let number = |name: &str| {
+        let value = run.parameters.get(name).and_then(serde_json::Value::as_f64);
+        value.map(|value| value as u32).ok_or_else(|| format!("`parameters` has no number `{name}`"))
+    };
+    let patient =
+        ProducerConfig { max_in_flight_requests_per_connection: 1, buffer_memory: BUFFER, ..ProducerConfig::default() };
+    let producer =
+        |site: Site, config: ProducerConfig| ClientGroup { host: clients(run, site), count: 1, group: None, config };
+    let producers = |site: &Site| {
+        let (request_timeout_ms, delivery_timeout_ms) = IMPATIENT;
+        let impatient = ProducerConfig { request_timeout_ms, delivery_timeout_ms, ..patient.clone() };
+        [producer(*site, patient.clone()), producer(*site, impatient)]
+    };
+    let consumer = |site: &Site| ClientGroup {
+        host: clients(run, *site),
+        count: 1,
+        group: None,
+        config: ConsumerConfig::default(),
+    };
+    Ok(Workload {
+        topics: number("topics")? as u16,
+        partitions: number("partitions")? as u16,
+        replication_factor: number("rf")? as u16,
+        records_per_second: number("records_per_s")?,
+        record_size: number("record_bytes")?,
+        end_offsets_every: None,
+        skew: Share::NONE,
+        auto_create_topics: false,
+        stands_by: false,
+        admin: clients(run, Site::London),
+        producers: Site::ALL.iter().flat_map(producers).collect(),
+        consumers: Site::ALL.iter().map(consumer).collect(),
+        sessions: Vec::new(),
+    })
+}
+
+/// What happens in a run.
+struct Events {
+    faults: Vec<Fault>,
+    /// Whether brokers that exit are started again.
+    supervised: bool,
+    /// The broker that the rig itself starts at the end of the fault.
+    started: Option<u8>,
+}
+
+fn sites() -> [Place; 2] {
+    Site::ALL.map(|site| Place::Site(SiteId(site as u16)))
+}
+
+/// ZooKeeper is reached all the while.
+fn cut_between_brokers() -> Fault {
+    let [london, frankfurt] = sites();
+    let ports = Ports { src: vec![KAFKA_PORT], dst: vec![KAFKA_PORT] };
+    Fault::cut(Route { ports, ..Route::between(london, frankfurt) })
+}
+
+/// The faults that the words of the case name; they are recorded nowhere else.
+fn events(run: &KafkaRun) -> Result<Events, String> {
+    let [london, frankfurt] = sites();
+    let victim = || {
+        let id = run.victim.ok_or_else(|| "the run has no `victim`".to_owned())?;
+        let host = run.topology.brokers.keys().position(|broker| *broker == id).ok_or("`victim` is no broker")?;
+        Ok::<_, String>((id, HostSelector::Host(HostId(host as u16))))
+    };
+    let events = |faults| Events { faults, supervised: true, started: None };
+    for word in run.words() {
+        let kind = word.split('@').next().unwrap_or(word);
+        let name = kind.trim_end_matches(|c: char| c.is_ascii_digit() || c == '.').trim_end_matches('-');
+        let fault = match name {
+            "cut" => Fault::cut(Route::between(london, frankfurt)),
+            "oneway-AB" => Fault::cut(Route::one_way(london, frankfurt)),
+            "oneway-BA" => Fault::cut(Route::one_way(frankfurt, london)),
+            "brokercut" => cut_between_brokers(),
+            "isolate" | "isolatectl" => {
+                let from = vec![Place::Host(victim()?.1)];
+                Fault::cut(Route { from, both_ways: true, ..Route::default() })
+            }
+            "killctl" | "killplain" => Fault::Kill { process: broker(victim()?.0) },
+            "stopctl" => Fault::Pause { process: broker(victim()?.0) },
+            "killall" => {
+                let servers = run.topology.zookeepers.keys().map(|sid| ProcessSelector::ZooKeeper(Sid(*sid)));
+                let all = servers.chain(run.topology.brokers.keys().map(|id| broker(*id)));
+                return Ok(events(all.map(|process| Fault::Kill { process }).collect()));
+            }
+            "diskfull" => {
+                let (victim, host) = victim()?;
+                let faults = vec![Fault::FillDisk { host, leave: LEFT }];
+                return Ok(Events { faults, supervised: false, started: Some(victim) });
+            }
+            "diskloop" => Fault::FillDisk { host: victim()?.1, leave: LEFT },
+            _ => continue,
+        };
+        return Ok(events(vec![fault]));
+    }
+    Err(format!("case `{}` names no fault that is known", run.case))
+}

@@ -1,0 +1,76 @@
+//! The rig of a measured run in KRaft mode as a scenario.
+
+use faultline_scenario::Scenario;
+use faultline_scenario::expect::Expect;
+use faultline_scenario::fault::{Fault, HostSelector, Place, ProcessSelector, Route};
+use faultline_scenario::monitoring::Monitoring;
+use faultline_scenario::netem::Netem;
+use faultline_scenario::schedule::Planned;
+use faultline_scenario::topology::SiteId;
+use faultline_types::id::BrokerId;
+use faultline_types::kafka::kraft::rules::KraftRelease;
+use faultline_types::time::Span;
+
+use super::lab::{KraftRun, site};
+use crate::fidelity::rig::RAM_DISK;
+
+/// What all runs share.
+const RIG: &str = include_str!("rig.yaml");
+/// How long runs are watched after the end of a fault.
+pub const WATCHED: Span = Span::from_secs(45);
+/// How long a leader is away that is to give the quorum to another one, and how long it takes until nobody notices any more.
+pub const MOVE: (Span, Span) = (Span::from_secs(5), Span::from_secs(30));
+
+/// How long brokers are away that are to lose their partitions, and how long it takes until they are in sync again.
+const DISPLACE: (Span, Span) = (Span::from_secs(5), Span::from_secs(20));
+
+/// The rig of `run`. A fault begins where the leader of the quorum is known: `leader`, and the time after the start-up. Before that the leader
+/// is moved away so many times.
+///
+/// # Errors
+/// What the run did cannot be expressed.
+pub fn scenario(run: &KraftRun, moves: u32, leader: Option<(BrokerId, Span)>) -> Result<Scenario, String> {
+    let release =
+        KraftRelease::parse(&run.versions.kafka).map_err(|known| format!("`versions`: expected {known}"))?.to_string();
+    let text =
+        |errors: Vec<faultline_scenario::ScenarioError>| errors.first().map_or_else(String::new, ToString::to_string);
+    let mut scenario = Scenario::parse("rig.yaml", &RIG.replace("RELEASE", &release)).map_err(text)?;
+    scenario.description = format!("The rig of the measured case {}.", run.case);
+    scenario.topology.hosts.iter_mut().for_each(|host| host.disk = RAM_DISK);
+    let delay = Span::from_us((run.params.delay_ms_one_way.max(0.0) * 1_000.0) as u64);
+    scenario.topology.links.iter_mut().for_each(|link| link.netem = Netem::delay(delay));
+    scenario.workload.partitions = run.params.partitions;
+    scenario.workload.records_per_second = 2 * run.params.rate_per_topic_and_client;
+    let kill = Fault::Kill { process: ProcessSelector::Controller };
+    scenario.faults = (0..u64::from(moves)).map(|n| Planned::new(MOVE.1 * n, MOVE.0, kill.clone())).collect();
+    let mut ready = MOVE.1 * u64::from(moves);
+    scenario.phases.faults = ready + MOVE.1;
+    if let Some((leader, after)) = leader {
+        // The lab's sites with brokers are exchanged where another one of them leads.
+        let is_mirrored = site(run.leader_before) != 2 && site(run.leader_before) != site(leader.0);
+        let here = |broker: i32| BrokerId(if is_mirrored { (broker + 1) % 4 + 1 } else { broker });
+        for displaced in &run.displaced {
+            let stop =
+                |broker: &i32| Fault::Stop { process: ProcessSelector::Broker(here(*broker)), grace: DISPLACE.0 };
+            scenario.faults.extend(displaced.iter().map(|broker| Planned::new(ready, DISPLACE.0, stop(broker))));
+            ready += DISPLACE.1;
+        }
+        let (at, duration) = (ready + after, Span::from_us((run.t_heal.max(0.0) * 1_000.0) as u64));
+        scenario.faults.push(Planned::new(at, duration, fault(run, here)?));
+        scenario.phases.faults = at + duration + WATCHED;
+    }
+    scenario.expect = Expect::default();
+    scenario.monitoring = Monitoring { hosts: Some(Vec::new()), ..Monitoring::default() };
+    Ok(scenario)
+}
+
+/// What hit the nodes of the lab, `here` the brokers in their place.
+fn fault(run: &KraftRun, here: impl Fn(i32) -> BrokerId) -> Result<Fault, String> {
+    let cut = |place| Fault::cut(Route { from: vec![place], both_ways: true, ..Route::default() });
+    match run.brokers()[..] {
+        _ if run.is_killed() => Ok(Fault::Kill { process: ProcessSelector::Controller }),
+        [broker] => Ok(cut(Place::Host(HostSelector::Of(ProcessSelector::Broker(here(broker)))))),
+        [one, other] if site(one) == site(other) => Ok(cut(Place::Site(SiteId(site(here(one).0))))),
+        _ => Err(format!("`cut_off`: {:?} is neither a site nor a broker", run.cut_off)),
+    }
+}

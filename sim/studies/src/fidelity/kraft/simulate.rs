@@ -1,0 +1,200 @@
+//! Runs the rig of a measured run in KRaft mode, and tells what happened.
+
+use std::collections::BTreeMap;
+use std::ops::ControlFlow;
+
+use faultline_run::run::Run;
+use faultline_scenario::Scenario;
+use faultline_scenario::deployment::{Process, ProcessKind};
+use faultline_scenario::fault::{Fault, HostSelector, Place, ProcessSelector};
+use faultline_scenario::schedule::Schedule;
+use faultline_types::id::{BrokerId, ProcessId, TopicPartition};
+use faultline_types::kafka::kraft::records::Record as Metadata;
+use faultline_types::observation::{Observation, Observed, QuorumRole};
+use faultline_types::time::{Instant, Span};
+
+use super::lab::{KraftRun, site};
+use super::metrics::{Event, Story, measure};
+use super::rig::{self, MOVE, WATCHED};
+use crate::fidelity::metrics::Measures;
+use crate::fidelity::simulate::{Record, arbitrary, ms, unexpected, watch};
+
+/// A fault begins at any point between two heartbeats of a broker.
+const HEARTBEAT: Span = Span::from_secs(2);
+/// How often a leader is moved at most.
+const MOST_MOVES: u32 = 8;
+/// The site that has a controller and no brokers.
+const WITNESS: u16 = 2;
+
+/// The rig of a measured run. As in the lab, a leader beside no brokers is moved away before the WAN is cut.
+///
+/// # Errors
+/// The rig cannot be expressed, or nobody leads the quorum.
+pub fn scenario(run: &KraftRun, seed: u64) -> Result<Scenario, String> {
+    for moves in 0..MOST_MOVES {
+        let leader = leader(rig::scenario(run, moves, None)?, moves, seed)?;
+        if site(leader.0) != WITNESS || run.is_killed() || site(run.leader_before) == WITNESS {
+            return rig::scenario(run, moves, Some((leader, arbitrary(HEARTBEAT, seed))));
+        }
+    }
+    Err("the quorum is led beside no brokers, however often its leader goes".to_owned())
+}
+
+/// Who leads after so many moves. It is the same whatever comes later.
+fn leader(scenario: Scenario, moves: u32, seed: u64) -> Result<BrokerId, String> {
+    let ready = Instant::ZERO + scenario.phases.warm_up + MOVE.1 * u64::from(moves);
+    let controllers: BTreeMap<ProcessId, BrokerId> =
+        scenario.deployment().controllers().map(|(node, process)| (process, node)).collect();
+    let mut leader = None;
+    let schedule = Schedule::draw(&scenario, seed);
+    Run::new(scenario, seed, &schedule).finish(
+        &mut |seen: &Observed| {
+            if seen.at <= ready && matches!(seen.what, Observation::QuorumRole { role: QuorumRole::Leader, .. }) {
+                leader = controllers.get(&seen.process).copied();
+            }
+        },
+        &mut |checkpoint| if checkpoint.at > ready { ControlFlow::Break(()) } else { ControlFlow::Continue(()) },
+    );
+    leader.ok_or_else(|| "nobody leads the quorum".to_owned())
+}
+
+/// Runs the rig of a measured run, and takes its measures.
+///
+/// # Errors
+/// The rig cannot be expressed, or a law was broken that no defect of the measured release breaks.
+pub fn measures(run: &KraftRun, seed: u64) -> Result<Measures, String> {
+    let scenario = scenario(run, seed)?;
+    let schedule = Schedule::draw(&scenario, seed);
+    let defects = scenario.defects();
+    let mut recorder = Recorder::new(&scenario, run.has_survivor())?;
+    let finished = watch(Run::new(scenario, seed, &schedule).beyond_violations(), &mut recorder);
+    match unexpected(&finished, defects) {
+        Some(what) => Err(what),
+        None => Ok(measure(&recorder.finish())),
+    }
+}
+
+struct Recorder {
+    fault: Instant,
+    heal: Instant,
+    controllers: BTreeMap<ProcessId, BrokerId>,
+    /// The producer beside the brokers that are not cut off.
+    client: Option<ProcessId>,
+    /// When it last heard anything, and of each partition.
+    heard: Option<Instant>,
+    answered: BTreeMap<TopicPartition, Instant>,
+    gaps: BTreeMap<TopicPartition, f64>,
+    /// Metadata up to here have been read: every controller tells of them.
+    read: u64,
+    story: Story,
+}
+
+impl Recorder {
+    fn new(scenario: &Scenario, has_survivor: bool) -> Result<Self, String> {
+        let last = scenario.faults.last().ok_or("the rig has no fault")?;
+        let fault = Instant::ZERO + scenario.phases.warm_up + last.at;
+        let places = match &last.fault {
+            Fault::Cut { route, .. } => &route.from[..],
+            _ => &[],
+        };
+        let deployment = scenario.deployment();
+        let is_cut_off = |process: &Process| {
+            places.iter().any(|place| match place {
+                Place::Site(site) => scenario.topology.hosts[usize::from(process.host.0)].site == *site,
+                Place::Host(HostSelector::Of(ProcessSelector::Broker(id))) => {
+                    matches!(process.kind, ProcessKind::Broker { broker } if broker == *id)
+                }
+                Place::Host(_) => false,
+            })
+        };
+        let survives = |process: &&Process| {
+            has_survivor && matches!(process.kind, ProcessKind::Producer { .. }) && !is_cut_off(process)
+        };
+        let cut_off = deployment.processes.iter().filter_map(|process| match process.kind {
+            ProcessKind::Broker { broker } if is_cut_off(process) => Some(broker.0),
+            _ => None,
+        });
+        Ok(Self {
+            fault,
+            heal: fault + last.duration,
+            controllers: deployment.controllers().map(|(node, process)| (process, node)).collect(),
+            client: deployment.processes.iter().find(survives).map(|process| process.id),
+            heard: None,
+            answered: BTreeMap::new(),
+            gaps: BTreeMap::new(),
+            read: 0,
+            story: Story {
+                is_killed: matches!(last.fault, Fault::Kill { .. }),
+                cut_off: cut_off.collect(),
+                heal: ms(last.duration),
+                ..Story::default()
+            },
+        })
+    }
+
+    fn note(&mut self, at: Instant, event: Event) {
+        if at >= self.fault {
+            self.story.events.push((ms(at - self.fault), event));
+        } else if let Event::Role { node, epoch, leads: true } = event {
+            (self.story.leader, self.story.epoch) = (node, epoch);
+        }
+    }
+
+    /// Time without an answer, if any of it lies within the fault.
+    fn gap(&self, since: Option<Instant>, at: Instant) -> Option<f64> {
+        since.filter(|since| at > self.fault && *since < self.heal).map(|since| ms(at - since))
+    }
+
+    fn answer(&mut self, at: Instant, partition: TopicPartition) {
+        let heard = self.heard.replace(at);
+        if let Some(gap) = self.gap(heard, at) {
+            self.story.silence = Some(self.story.silence.map_or(gap, |longest| longest.max(gap)));
+        }
+        let before = self.answered.insert(partition, at);
+        if let Some(gap) = self.gap(before, at) {
+            let longest = self.gaps.entry(partition).or_default();
+            *longest = longest.max(gap);
+        }
+    }
+
+    fn finish(mut self) -> Story {
+        let mut gaps: Vec<f64> = self.gaps.into_values().collect();
+        gaps.sort_by(f64::total_cmp);
+        self.story.gap = gaps.get(gaps.len() / 2).copied();
+        self.story
+    }
+}
+
+impl Record for Recorder {
+    fn observe(&mut self, seen: &Observed) {
+        let node = self.controllers.get(&seen.process).map(|node| node.0);
+        match (&seen.what, node) {
+            (Observation::QuorumRole { role, epoch, .. }, Some(node)) => {
+                self.note(seen.at, Event::Role { node, epoch: *epoch, leads: *role == QuorumRole::Leader });
+            }
+            (Observation::ActiveController { active: true }, Some(node)) => self.note(seen.at, Event::Active(node)),
+            (Observation::MetadataCommitted { base_offset, records, .. }, _) if *base_offset >= self.read => {
+                self.read = base_offset + records.len() as u64;
+                for record in records.iter() {
+                    match record {
+                        Metadata::BrokerChange { broker, fenced: Some(true), .. } => {
+                            self.note(seen.at, Event::Fenced(broker.0));
+                        }
+                        Metadata::BrokerChange { broker, fenced: Some(false), .. } => {
+                            self.note(seen.at, Event::Admitted(broker.0));
+                        }
+                        _ => {}
+                    }
+                }
+            }
+            (Observation::SendOk { partition, .. }, _) if Some(seen.process) == self.client => {
+                self.answer(seen.at, *partition);
+            }
+            _ => {}
+        }
+    }
+
+    fn is_over(&mut self, now: Instant) -> bool {
+        now >= self.heal + WATCHED
+    }
+}

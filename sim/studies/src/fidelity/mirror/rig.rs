@@ -1,0 +1,108 @@
+//! The rig of a measured run of MirrorMaker as a scenario.
+
+use faultline_scenario::Scenario;
+use faultline_scenario::deployment::ProcessKind;
+use faultline_scenario::expect::Expect;
+use faultline_scenario::fault::{Fault, Place, ProcessSelector, Route};
+use faultline_scenario::monitoring::Monitoring;
+use faultline_scenario::netem::Netem;
+use faultline_scenario::schedule::Planned;
+use faultline_scenario::topology::{SiteId, Topology};
+use faultline_types::id::BrokerId;
+use faultline_types::kafka::release::KafkaRelease;
+use faultline_types::time::Span;
+
+use super::lab::MirrorRun;
+use crate::fidelity::rig::RAM_DISK;
+
+/// What all runs share.
+const RIG: &str = include_str!("rig.yaml");
+/// The line's queue, ms of its rate; what does not fit is dropped.
+const QUEUE_MS: u64 = 200;
+/// Bytes of a full packet.
+const PACKET: u64 = 1_500;
+/// How long runs are watched after the end of a fault: longer than Connect keeps tasks for a worker that has gone, and than a mirror
+/// takes to catch up.
+pub const WATCHED: Span = Span::from_secs(420);
+
+/// The rig of `run` as a scenario in which the fault begins `at` after the warm-up.
+///
+/// # Errors
+/// What the run did cannot be expressed.
+pub fn scenario(run: &MirrorRun, at: Span) -> Result<Scenario, String> {
+    let text =
+        |errors: Vec<faultline_scenario::ScenarioError>| errors.first().map_or_else(String::new, ToString::to_string);
+    let mut scenario = Scenario::parse("rig.yaml", RIG).map_err(text)?;
+    scenario.description = format!("The rig of the measured case {}.", run.case);
+    let release = KafkaRelease::parse(&run.versions.kafka).map_err(|known| format!("`versions`: expected {known}"))?;
+    if release.to_string() != scenario.cluster.kafka.version {
+        return Err(format!("`versions`: Kafka {release}; the rig is one of {}", scenario.cluster.kafka.version));
+    }
+    scenario.topology.hosts.iter_mut().for_each(|host| host.disk = RAM_DISK);
+    let delay = Span::from_us((run.params.delay_ms_one_way.max(0.0) * 1_000.0) as u64);
+    scenario.topology.links.iter_mut().for_each(|link| link.netem = Netem::delay(delay));
+    let workload = &mut scenario.workload;
+    workload.partitions = run.params.partitions;
+    workload.records_per_second = run.params.rate as u32;
+    workload.record_size = run.params.size;
+    let place = if run.params.mm2_at.starts_with("source") { "mirror.l" } else { "mirror.f" };
+    let host = host(&scenario.topology, place)?;
+    let mirror = scenario.mirrors.first_mut().ok_or("the rig has no mirror")?;
+    mirror.workers = vec![host];
+    for option in run.params.mm2_not_default.iter().filter(|option| !option.contains("plugin.discovery")) {
+        if let Some((name, value)) = option.split_once('=') {
+            mirror.config.set(name, value).map_err(|error| error.to_string())?;
+        }
+    }
+    let duration = run.t_heal.map_or(WATCHED, |heal| Span::from_us((heal.max(0.0) * 1_000.0) as u64));
+    let ms = |ms: f64| Span::from_us((ms.max(0.0) * 1_000.0) as u64);
+    let mut planned = Vec::new();
+    for (fault, since, length) in &run.earlier {
+        let at = at.saturating_sub(ms(run.since_replicating_ms - since));
+        planned.extend(faults(fault, &scenario)?.into_iter().map(|(_, fault)| Planned::new(at, ms(*length), fault)));
+    }
+    let own = faults(run.fault(), &scenario)?.into_iter();
+    planned.extend(own.map(|(before, fault)| Planned::new(at.saturating_sub(before), duration + before, fault)));
+    scenario.faults = planned;
+    scenario.phases.faults = at + duration + WATCHED;
+    scenario.expect = Expect::default();
+    scenario.monitoring = Monitoring { hosts: Some(Vec::new()), ..Monitoring::default() };
+    Ok(scenario)
+}
+
+fn host(topology: &Topology, name: &str) -> Result<faultline_types::id::HostId, String> {
+    let position = topology.hosts.iter().position(|host| host.name == name);
+    position.map(|host| faultline_types::id::HostId(host as u16)).ok_or_else(|| format!("the rig has no host {name}"))
+}
+
+/// The faults that a word stands for, each with how much earlier than the recorded moment it begins.
+fn faults(word: &str, scenario: &Scenario) -> Result<Vec<(Span, Fault)>, String> {
+    let line = || Route::between(Place::Site(SiteId(0)), Place::Site(SiteId(1)));
+    let mirror = || {
+        let deployment = scenario.deployment();
+        let process = deployment.processes.iter().find(|process| matches!(process.kind, ProcessKind::Mirror { .. }));
+        process.map(|process| ProcessSelector::Process(process.id)).ok_or("the rig has no mirror")
+    };
+    let now = |fault| vec![(Span::ZERO, fault)];
+    let words: Vec<&str> = word.split('-').collect();
+    let number = |unit: &str| words.iter().find_map(|word| word.strip_suffix(unit)?.parse::<u64>().ok());
+    Ok(match words[0] {
+        "steady" => Vec::new(),
+        "cut" => now(Fault::cut(line())),
+        "kill" => now(Fault::Kill { process: mirror()? }),
+        "stop" | "stopped" | "pause" | "paused" => now(Fault::Pause { process: mirror()? }),
+        "rate" => {
+            let kbit = number("kbit").ok_or_else(|| format!("`{word}` names no rate"))?;
+            let limit = (kbit * QUEUE_MS / 8).div_ceil(PACKET).max(1) as u32;
+            let netem = Netem { rate: Some(kbit * 1_000), limit: Some(limit), shared: true, ..Netem::default() };
+            now(Fault::Impair { route: line(), netem })
+        }
+        // The site may have been cut off for some time before: `site-lost-after-cut-30s`.
+        "site" => {
+            let before = if words.contains(&"cut") { number("s").unwrap_or_default() } else { 0 };
+            let kill = Fault::Kill { process: ProcessSelector::Broker(BrokerId(1)) };
+            vec![(Span::from_secs(before), Fault::cut(line())), (Span::ZERO, kill)]
+        }
+        _ => return Err(format!("`{word}` is no fault that is known")),
+    })
+}

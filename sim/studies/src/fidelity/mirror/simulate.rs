@@ -1,0 +1,251 @@
+//! Runs the rig of a measured run of MirrorMaker, and takes the measures.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
+
+use faultline_run::run::Run;
+use faultline_scenario::Scenario;
+use faultline_scenario::deployment::ProcessKind;
+use faultline_scenario::schedule::Schedule;
+use faultline_types::id::{ClusterId, Group, ProcessId, TopicPartition, ValueId};
+use faultline_types::observation::{Observation, Observed};
+use faultline_types::time::{Instant, Span};
+
+use super::lab::{self, MirrorRun};
+use super::metrics::Metric;
+use super::rig::{self, WATCHED};
+use crate::fidelity::compare::Sample;
+use crate::fidelity::metrics::{self, Measures};
+use crate::fidelity::simulate::{Record, arbitrary, ms, unexpected, watch};
+
+/// A fault begins at any point between two heartbeats of a worker.
+const HEARTBEAT: Span = Span::from_secs(3);
+/// How long a mirror is watched that nothing happens to.
+const STEADY: Span = Span::from_secs(60);
+/// What was on its way when a site was lost has arrived or never will. What the mirror does later is no part of what the loss cost.
+const IN_FLIGHT: Span = Span::from_secs(1);
+/// The mirror has caught up when no record waits for longer.
+const CAUGHT_UP: Span = Span::from_ms(500);
+/// A run ends so long after all is well again.
+const QUIET: Span = Span::from_secs(5);
+
+/// The rig of a measured run. The fault begins as long after the mirror's first copy as in that run: when positions were last flushed,
+/// translated and synced depends on it.
+///
+/// # Errors
+/// The rig cannot be expressed, or the mirror does not begin.
+pub fn scenario(run: &MirrorRun, seed: u64) -> Result<Scenario, String> {
+    let early = rig::scenario(run, Span::ZERO)?;
+    let warm_up = early.phases.warm_up;
+    let begins = std::cell::Cell::new(None);
+    Run::new(early, seed, &Schedule::default()).finish(
+        &mut |seen: &Observed| {
+            if begins.get().is_none() && matches!(seen.what, Observation::MirrorBegins { .. }) {
+                begins.set(Some(seen.at));
+            }
+        },
+        &mut |checkpoint| {
+            let over = begins.get().is_some() || checkpoint.at >= Instant::ZERO + warm_up + STEADY;
+            if over { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        },
+    );
+    let begins = begins.get().ok_or("the mirror does not begin")?;
+    let since = Span::from_us((run.since_replicating_ms.max(0.0) * 1_000.0) as u64);
+    let at = ((begins + since) - Instant::ZERO).saturating_sub(warm_up) + arbitrary(HEARTBEAT, seed);
+    rig::scenario(run, at)
+}
+
+/// Runs the rig of a measured run, and takes its measures.
+///
+/// # Errors
+/// The rig cannot be expressed, or a law was broken that no defect of the measured release breaks.
+pub fn measures(run: &MirrorRun, seed: u64) -> Result<Measures, String> {
+    let scenario = scenario(run, seed)?;
+    let schedule = Schedule::draw(&scenario, seed);
+    let defects = scenario.defects();
+    let mut recorder = Recorder::new(&scenario, run)?;
+    let finished = watch(Run::new(scenario, seed, &schedule).beyond_violations(), &mut recorder);
+    match unexpected(&finished, defects) {
+        Some(what) => Err(what),
+        None => Ok(recorder.finish(run)),
+    }
+}
+
+/// Who is who in the rig.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Part {
+    Source,
+    Mirror,
+    Other,
+}
+
+struct Recorder {
+    parts: Vec<Part>,
+    from: ClusterId,
+    fault: Instant,
+    /// `None` if nothing heals.
+    heal: Option<Instant>,
+    /// Acknowledged records that the target does not have, with when they were acknowledged.
+    missing: BTreeMap<ValueId, Instant>,
+    copied: BTreeSet<ValueId>,
+    duplicates: u32,
+    lags: Vec<f64>,
+    latencies: Vec<f64>,
+    /// The end of each copy.
+    ends: BTreeMap<TopicPartition, u64>,
+    checkpoints: BTreeMap<(Group, TopicPartition), u64>,
+    synced: BTreeMap<(Group, TopicPartition), u64>,
+    /// Whether the heal has been noted.
+    is_healed: bool,
+    numbers: BTreeMap<Metric, f64>,
+    /// Since when it has copied again, and nothing waits.
+    well: Option<Instant>,
+    over: Instant,
+}
+
+impl Recorder {
+    fn new(scenario: &Scenario, run: &MirrorRun) -> Result<Self, String> {
+        let mirror = scenario.mirrors.first().ok_or("the rig has no mirror")?;
+        let part = |process: &faultline_scenario::deployment::Process| match process.kind {
+            ProcessKind::Producer { .. } if process.cluster == mirror.from => Part::Source,
+            ProcessKind::Mirror { .. } => Part::Mirror,
+            _ => Part::Other,
+        };
+        let at = scenario.phases.faults.saturating_sub(WATCHED);
+        let begin = Instant::ZERO + scenario.phases.warm_up;
+        let fault = begin
+            + at.saturating_sub(run.t_heal.map_or(WATCHED, |heal| Span::from_us((heal.max(0.0) * 1_000.0) as u64)));
+        let heal = run.t_heal.map(|_| begin + at);
+        Ok(Self {
+            parts: scenario.deployment().processes.iter().map(part).collect(),
+            from: mirror.from,
+            fault,
+            heal,
+            missing: BTreeMap::new(),
+            copied: BTreeSet::new(),
+            duplicates: 0,
+            lags: Vec::new(),
+            latencies: Vec::new(),
+            ends: BTreeMap::new(),
+            checkpoints: BTreeMap::new(),
+            synced: BTreeMap::new(),
+            is_healed: false,
+            numbers: BTreeMap::new(),
+            well: None,
+            over: heal.map_or(fault + if run.fault() == "steady" { STEADY } else { IN_FLIGHT }, |heal| heal + WATCHED),
+        })
+    }
+
+    fn note(&mut self, metric: Metric, value: f64) {
+        self.numbers.entry(metric).or_insert(value);
+    }
+
+    fn is_after_heal(&self, at: Instant) -> bool {
+        self.heal.is_some_and(|heal| at >= heal)
+    }
+
+    fn since_heal(&self, at: Instant) -> f64 {
+        self.heal.map_or(0.0, |heal| ms(at - heal))
+    }
+
+    /// What a group that goes on at these positions reads again, ms of records.
+    fn read_again(&self, positions: &BTreeMap<(Group, TopicPartition), u64>, rate: f64) -> Option<f64> {
+        let again = |((_, partition), position): (&(Group, TopicPartition), &u64)| {
+            let copy = TopicPartition { topic: partition.topic.mirrored_from(self.from)?, ..*partition };
+            Some(self.ends.get(&copy)?.saturating_sub(*position) as f64)
+        };
+        let records: Vec<f64> = positions.iter().filter_map(again).collect();
+        (!records.is_empty()).then(|| records.iter().sum::<f64>() / rate * 1_000.0)
+    }
+
+    fn copy(&mut self, at: Instant, partition: TopicPartition, value: ValueId, offset: Option<u64>) {
+        let end = self.ends.entry(partition).or_default();
+        *end = offset.map_or(*end, |offset| (*end).max(offset + 1));
+        if !self.copied.insert(value) {
+            self.duplicates += 1;
+        }
+        if let Some(acknowledged) = self.missing.remove(&value)
+            && at >= self.fault
+        {
+            self.latencies.push(ms(at - acknowledged));
+        }
+        if self.is_after_heal(at) {
+            self.note(Metric::FirstCopy, self.since_heal(at));
+        } else if at >= self.fault {
+            self.numbers.insert(Metric::LastCopy, ms(at - self.fault));
+        }
+    }
+
+    fn tasks(&mut self, at: Instant, tasks: u16, held_back: Option<Span>) {
+        if at < self.fault {
+            return;
+        }
+        if !self.is_after_heal(at) {
+            if tasks == 0 {
+                self.note(Metric::TasksDropped, ms(at - self.fault));
+            }
+            return;
+        }
+        if held_back.is_some() || tasks > 0 {
+            self.note(Metric::Rejoined, self.since_heal(at));
+        }
+        if tasks > 0 {
+            self.note(Metric::TasksGiven, self.since_heal(at));
+        }
+    }
+
+    fn finish(mut self, run: &MirrorRun) -> Measures {
+        self.numbers.insert(run.duplicates(), f64::from(self.duplicates));
+        self.numbers.insert(Metric::Lost, self.missing.len() as f64);
+        let median = |values: &[f64]| Sample::of(values.to_vec()).map(|sample| sample.median);
+        let found = [
+            (Metric::Lag, median(&self.lags)),
+            (Metric::Latency, median(&self.latencies)),
+            (Metric::ReadAgain, self.read_again(&self.synced, run.params.rate)),
+            (Metric::ReadAgainByCheckpoint, self.read_again(&self.checkpoints, run.params.rate)),
+        ];
+        self.numbers.extend(found.into_iter().filter_map(|(metric, value)| Some((metric, value?))));
+        let asked = |metric: &Metric| run.tells(*metric);
+        let numbers = self.numbers.into_iter().filter(|(metric, _)| asked(metric));
+        lab::measures(numbers.map(|(metric, value)| (metrics::Metric::Mirror(metric), value)).collect())
+    }
+}
+
+impl Record for Recorder {
+    fn observe(&mut self, seen: &Observed) {
+        if self.is_after_heal(seen.at) && !self.is_healed {
+            self.is_healed = true;
+            self.note(Metric::BehindAtHeal, self.missing.len() as f64);
+        }
+        let ProcessId(process) = seen.process;
+        let part = self.parts.get(usize::from(process)).copied().unwrap_or(Part::Other);
+        match (&seen.what, part) {
+            (Observation::SendOk { value, .. }, Part::Source) => {
+                if !self.copied.contains(value) {
+                    self.missing.insert(*value, seen.at);
+                }
+                if seen.at >= self.fault {
+                    self.lags.push(self.missing.len() as f64);
+                }
+            }
+            (Observation::SendOk { partition, value, offset, .. }, Part::Mirror)
+                if partition.topic.source().is_some() =>
+            {
+                self.copy(seen.at, *partition, *value, *offset);
+            }
+            (Observation::MirrorTasks { tasks, held_back, .. }, _) => self.tasks(seen.at, *tasks, *held_back),
+            (Observation::MirrorCheckpoint { group, partition, downstream, .. }, _) => {
+                self.checkpoints.insert((group.clone(), *partition), *downstream);
+            }
+            (Observation::MirrorGroupSynced { refused: false, .. }, _) => self.synced = self.checkpoints.clone(),
+            _ => {}
+        }
+    }
+
+    fn is_over(&mut self, now: Instant) -> bool {
+        let waits = self.missing.values().any(|at| now.since(*at) > CAUGHT_UP);
+        let is_well = self.numbers.contains_key(&Metric::FirstCopy) && !waits;
+        self.well = if is_well { self.well.or(Some(now)) } else { None };
+        now >= self.over || self.well.is_some_and(|since| now >= since + QUIET)
+    }
+}

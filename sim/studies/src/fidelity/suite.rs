@@ -1,0 +1,163 @@
+//! Measured runs of all systems, by case.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use faultline_scenario::Scenario;
+use serde::Deserialize;
+
+use super::kafka::{self, lab::KafkaRun};
+use super::kraft::{self, lab::KraftRun};
+use super::lab::{LabRun, Measured};
+use super::metrics::{self, Measures};
+use super::mirror::{self, lab::MirrorRun};
+use super::simulate;
+
+/// What was measured.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum System {
+    /// A ZooKeeper ensemble alone.
+    ZooKeeper,
+    /// Brokers with their ensemble.
+    Kafka,
+    /// A mirror between two clusters.
+    MirrorMaker,
+    /// Brokers with controllers in place of ZooKeeper.
+    Kraft,
+}
+
+/// A measured run.
+#[derive(Clone, Debug)]
+pub enum MeasuredRun {
+    /// Of an ensemble alone.
+    ZooKeeper(Box<LabRun>),
+    /// Of brokers.
+    Kafka(Box<KafkaRun>),
+    /// Of a mirror.
+    MirrorMaker(Box<MirrorRun>),
+    /// Of brokers in KRaft mode.
+    Kraft(Box<KraftRun>),
+}
+
+/// The measured runs by case, and what was passed over.
+#[derive(Clone, Debug, Default)]
+pub struct Suite {
+    /// Runs by system and case.
+    pub cases: BTreeMap<(System, String), Vec<MeasuredRun>>,
+    /// Lines that are no complete run, with the reason.
+    pub skipped: Vec<String>,
+}
+
+#[derive(Deserialize)]
+struct Schema {
+    schema: String,
+}
+
+impl Suite {
+    /// Everything that is built in.
+    pub fn built_in() -> Self {
+        let mut suite = Self::default();
+        for text in [super::ZOOKEEPER_3_8_0, kafka::KAFKA_3_6_2, mirror::MIRROR_MAKER_3_6_2, kraft::KRAFT_4_1_1] {
+            let Self { cases, skipped } = Self::read(text);
+            suite.cases.extend(cases);
+            suite.skipped.extend(skipped);
+        }
+        suite
+    }
+
+    /// Reads a file of observations. Lines that are no complete run are passed over.
+    pub fn read(text: &str) -> Self {
+        let schema = |line: &str| serde_json::from_str(line).map_or_else(|_| String::new(), |Schema { schema }| schema);
+        let schemas: Vec<String> = text.lines().map(schema).collect();
+        let mirrors: Vec<MirrorRun> = text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
+        // What is given may be a part of what was measured.
+        let krafts = if schemas.iter().any(|schema| schema == kraft::lab::SCHEMA) {
+            text.lines().chain(kraft::KRAFT_4_1_1.lines()).filter_map(|line| serde_json::from_str(line).ok()).collect()
+        } else {
+            Vec::new()
+        };
+        let mut suite = Self::default();
+        // A line of another system is an empty one, so that lines keep their numbers.
+        let of_others = [kafka::lab::SCHEMA, mirror::lab::SCHEMA, kraft::lab::SCHEMA];
+        let lines = text.lines().zip(&schemas);
+        let own = lines.clone().map(|(line, schema)| if of_others.contains(&schema.as_str()) { "" } else { line });
+        let Measured { cases, skipped } = Measured::read(&own.collect::<Vec<_>>().join("\n"));
+        suite.skipped = skipped;
+        for (case, runs) in cases {
+            let runs = runs.into_iter().map(|run| MeasuredRun::ZooKeeper(Box::new(run))).collect();
+            suite.cases.insert((System::ZooKeeper, case), runs);
+        }
+        for (number, (line, schema)) in (1..).zip(lines) {
+            let read = match schema.as_str() {
+                kafka::lab::SCHEMA => serde_json::from_str::<KafkaRun>(line).map(|run| {
+                    let of = (System::Kafka, run.case.clone());
+                    (of, run.unfit(), MeasuredRun::Kafka(Box::new(run)))
+                }),
+                mirror::lab::SCHEMA => serde_json::from_str::<MirrorRun>(line).map(|run| {
+                    let of = (System::MirrorMaker, run.case.clone());
+                    (of, run.unfit(), MeasuredRun::MirrorMaker(Box::new(run.after(&mirrors))))
+                }),
+                kraft::lab::SCHEMA => serde_json::from_str::<KraftRun>(line).map(|run| {
+                    let of = (System::Kraft, run.case.clone());
+                    (of, None, MeasuredRun::Kraft(Box::new(run.after(&krafts))))
+                }),
+                _ => continue,
+            };
+            match read {
+                Ok(((_, case), Some(why), _)) => suite.skipped.push(format!("line {number}: {case}: {why}")),
+                Ok((of, None, run)) => suite.cases.entry(of).or_default().push(run),
+                Err(error) => suite.skipped.push(format!("line {number}: {error}")),
+            }
+        }
+        suite
+    }
+}
+
+impl MeasuredRun {
+    /// The measures of what was measured.
+    pub fn measures(&self) -> Measures {
+        match self {
+            Self::ZooKeeper(run) => metrics::measure(&run.story()),
+            Self::Kafka(run) => kafka::metrics::measure(&run.story()),
+            Self::MirrorMaker(run) => run.measures(),
+            Self::Kraft(run) => run.measures(),
+        }
+    }
+
+    /// Its rig as a scenario.
+    ///
+    /// # Errors
+    /// What the run did cannot be expressed.
+    pub fn scenario(&self, seed: u64) -> Result<Scenario, String> {
+        match self {
+            Self::ZooKeeper(run) => simulate::scenario(run, seed),
+            Self::Kafka(run) => kafka::simulate::scenario(run, seed).map(|(scenario, _)| scenario),
+            Self::MirrorMaker(run) => mirror::simulate::scenario(run, seed),
+            Self::Kraft(run) => kraft::simulate::scenario(run, seed),
+        }
+    }
+
+    /// Runs its rig, and takes the measures.
+    ///
+    /// # Errors
+    /// The rig cannot be expressed, was not as recorded when the fault began, or a law was broken.
+    pub fn simulate(&self, seed: u64) -> Result<Measures, String> {
+        match self {
+            Self::ZooKeeper(run) => simulate::story(run, seed).map(|story| metrics::measure(&story)),
+            Self::Kafka(run) => kafka::simulate::story(run, seed).map(|story| kafka::metrics::measure(&story)),
+            Self::MirrorMaker(run) => mirror::simulate::measures(run, seed),
+            Self::Kraft(run) => kraft::simulate::measures(run, seed),
+        }
+    }
+}
+
+impl fmt::Display for System {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::ZooKeeper => "ZooKeeper",
+            Self::Kafka => "Kafka",
+            Self::MirrorMaker => "MirrorMaker",
+            Self::Kraft => "Kafka in KRaft mode",
+        })
+    }
+}
