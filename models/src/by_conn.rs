@@ -1,14 +1,14 @@
-//! What a process, or the kernel that it runs on, keeps for each of its connections.
+//! Per-connection storage for a process or for the kernel that runs it.
 
 use std::collections::VecDeque;
 
 use crate::id::ConnId;
 
-/// A map from the connections of one process. Their ids only grow, so that a lookup is an indexing, which every message needs. The oldest
-/// connection keeps room for all that came after it.
+/// A map keyed by the connection ids of one process. Ids only increase, so the lookup that every message needs is an
+/// array index. The map holds a slot for every id from its oldest connection onwards.
 #[derive(Clone, Debug, Hash)]
 pub struct ByConn<V> {
-    /// The id of the first place. There is a value in the first and in the last one.
+    /// Connection id of the first slot. The first and last slots are always occupied.
     first: u32,
     places: VecDeque<Option<V>>,
 }
@@ -20,17 +20,17 @@ impl<V> Default for ByConn<V> {
 }
 
 impl<V> ByConn<V> {
-    /// The connection's.
+    /// Returns the value for `conn`.
     pub fn get(&self, conn: ConnId) -> Option<&V> {
         self.places.get(conn.0.wrapping_sub(self.first) as usize)?.as_ref()
     }
 
-    /// The connection's.
+    /// Returns the value for `conn` mutably.
     pub fn get_mut(&mut self, conn: ConnId) -> Option<&mut V> {
         self.places.get_mut(conn.0.wrapping_sub(self.first) as usize)?.as_mut()
     }
 
-    /// Puts one in; returns the one that was there.
+    /// Inserts a value and returns the previous one.
     pub fn insert(&mut self, conn: ConnId, value: V) -> Option<V> {
         if self.places.is_empty() {
             self.first = conn.0;
@@ -46,7 +46,7 @@ impl<V> ByConn<V> {
         self.places[place].replace(value)
     }
 
-    /// Takes one out.
+    /// Removes and returns the value for `conn`.
     pub fn remove(&mut self, conn: ConnId) -> Option<V> {
         let removed = self.places.get_mut(conn.0.wrapping_sub(self.first) as usize)?.take();
         while self.places.pop_front_if(|place| place.is_none()).is_some() {
@@ -56,18 +56,18 @@ impl<V> ByConn<V> {
         removed
     }
 
-    /// All, oldest connection first.
+    /// Iterates over the entries, oldest connection first.
     pub fn iter(&self) -> impl Iterator<Item = (ConnId, &V)> {
         (self.first..).zip(&self.places).filter_map(|(conn, value)| Some((ConnId(conn), value.as_ref()?)))
     }
 }
 
 #[test]
-fn it_does_what_a_tree_does() {
+fn it_behaves_like_a_btree_map() {
     let mut random = crate::random::Random::new(1, crate::random::Purpose::Process, 0);
     let (mut map, mut tree) = (ByConn::default(), std::collections::BTreeMap::new());
     for n in 0..2_000u32 {
-        // Connections come about in order, and last for a while.
+        // Connections arrive roughly in order and stay open for a while.
         let conn = ConnId(n / 8 + random.below(20) as u32);
         if random.below(3) == 0 {
             assert_eq!(map.insert(conn, n), tree.insert(conn, n));
@@ -78,6 +78,6 @@ fn it_does_what_a_tree_does() {
         assert_eq!(map.get_mut(ConnId(n / 8)), tree.get_mut(&ConnId(n / 8)));
         assert!(map.iter().eq(tree.iter().map(|(conn, value)| (*conn, value))));
         let ends = [map.places.front(), map.places.back()];
-        assert!(ends.into_iter().flatten().all(Option::is_some), "what is gone leaves no room at either end");
+        assert!(ends.into_iter().flatten().all(Option::is_some), "removal leaves no empty slot at either end");
     }
 }

@@ -2,8 +2,9 @@
 
 use std::hash::{Hash, Hasher};
 
-/// Enums whose variants go into fingerprints by a number of their own, `Variant { .. } = 7`, and not by their position: variants
-/// may be moved and sorted without changing any fingerprint. A variant has no field, named fields, or one without a name.
+/// Declares enums whose variants are hashed by an explicit number (`Variant { .. } = 7`) instead of by position, so
+/// that reordering them does not change any fingerprint. A variant may have no fields, named fields, or one unnamed
+/// field.
 #[macro_export]
 macro_rules! numbered {
     ($(
@@ -21,7 +22,7 @@ macro_rules! numbered {
 
         impl ::std::hash::Hash for $name {
             fn hash<H: ::std::hash::Hasher>(&self, state: &mut H) {
-                // The compiler refuses a number that is given twice.
+                // Makes the compiler reject duplicate numbers.
                 #[allow(dead_code)]
                 #[repr(u8)]
                 enum Number {$( $variant = $number ),*}
@@ -57,12 +58,12 @@ impl Fingerprint {
         Self(value)
     }
 
-    /// The fingerprint of all that was folded in so far, in order.
+    /// Returns the fingerprint of everything folded in so far.
     pub const fn value(self) -> u64 {
         self.0
     }
 
-    /// The fingerprint of one value.
+    /// Returns the fingerprint of a single value.
     pub fn of(value: &impl Hash) -> u64 {
         let mut fingerprint = Self::default();
         value.hash(&mut fingerprint);
@@ -145,7 +146,7 @@ fn order_and_leading_zeros_matter() {
 }
 
 #[test]
-fn a_variant_goes_in_by_its_number() {
+fn a_variant_is_hashed_by_its_number() {
     #[derive(Hash)]
     enum Derived {
         _First,

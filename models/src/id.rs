@@ -1,4 +1,4 @@
-//! Names of things, as newtypes, so that a broker id can never be taken for an offset.
+//! Identifier newtypes, so that a broker id cannot be confused with an offset.
 
 use std::cmp::Ordering;
 use std::fmt;
@@ -38,7 +38,7 @@ id!(
     Port(u16), "{}"
 );
 id!(
-    /// A connection as one process knows it. The two ends have ids of their own; an id is never reused by a process.
+    /// A connection id, local to one process. Each end has its own id, and a process never reuses one.
     ConnId(u32), "c{}"
 );
 id!(
@@ -46,7 +46,7 @@ id!(
     TimerId(u64), "t{}"
 );
 id!(
-    /// A request that a process made of its disk. The process chooses the number.
+    /// Identifies a disk request. The process chooses the number.
     DiskToken(u64), "d{}"
 );
 id!(
@@ -70,7 +70,7 @@ id!(
     ProducerId(u64), "{}"
 );
 id!(
-    /// A fault of the schedule, in the order of the schedule.
+    /// A fault's position in the schedule.
     FaultId(u32), "f{}"
 );
 id!(
@@ -79,12 +79,12 @@ id!(
 );
 
 impl ValueId {
-    /// Values of one producer are numbered with this many bits; the bits above hold the producer's number.
+    /// Number of low bits that hold a producer's value counter. The bits above hold the producer number.
     pub const BITS_OF_PRODUCER: u32 = 40;
-    /// Where records of several clusters meet in one topic, a producer's number has that of its cluster above this many bits.
+    /// Bit position of the cluster id within a producer number, when one topic holds records from several clusters.
     pub const BITS_OF_CLUSTER: u32 = 16;
 
-    /// The cluster whose producer wrote it, where producers' numbers tell.
+    /// Returns the cluster whose producer wrote the value, if producer numbers encode it.
     pub const fn home(self) -> ClusterId {
         ClusterId((self.0 >> (Self::BITS_OF_PRODUCER + Self::BITS_OF_CLUSTER)) as u8)
     }
@@ -101,41 +101,42 @@ impl fmt::Display for Group {
     }
 }
 
-/// A topic, by a number that stands for its name; see [`Topic::name`].
+/// A topic, identified by a number that encodes its name; see [`Topic::name`].
 ///
 /// | numbers | topics |
 /// |---|---|
-/// | below [`Topic::MOST`] | a workload's: `topic-3` |
-/// | above them, as many for each of five clusters | copies that a mirror made of them: `A.topic-3` is that of the first cluster |
-/// | above those, four for each of them | a mirror's own: positions of its tasks, known points, positions of groups, heartbeats |
-/// | [`Topic::HEARTBEATS`] | what tells that mirrors live |
-/// | from [`Topic::FIRST_INTERNAL`] on | the brokers' own |
+/// | below [`Topic::MOST`] | workload topics: `topic-3` |
+/// | the same number again for each of five clusters | remote topics: `A.topic-3` is mirrored from the first cluster |
+/// | then four for each cluster | MirrorMaker 2 topics: source offsets, offset syncs, checkpoints, heartbeats |
+/// | [`Topic::HEARTBEATS`] | MirrorMaker 2 heartbeats |
+/// | from [`Topic::FIRST_INTERNAL`] on | broker-internal topics |
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Topic(pub u16);
 
 impl Topic {
-    /// How many topics a workload may have.
+    /// Maximum number of workload topics.
     pub const MOST: u16 = 10_000;
-    /// How many clusters can have mirrors between them.
+    /// Maximum number of clusters that can take part in mirroring.
     pub const MIRRORED_CLUSTERS: u8 = 5;
-    /// The first number of the brokers' own topics; no workload has so many.
+    /// First number of the broker-internal topics, above all workload topics.
     pub const FIRST_INTERNAL: u16 = u16::MAX - 3;
-    /// Where groups and their offsets are kept (`Topic.GROUP_METADATA_TOPIC_NAME`).
+    /// The topic that stores group metadata and committed offsets (`Topic.GROUP_METADATA_TOPIC_NAME`).
     pub const CONSUMER_OFFSETS: Self = Self(u16::MAX);
 
     const FIRST_OF_MIRRORS: u16 = (Self::MIRRORED_CLUSTERS as u16 + 1) * Self::MOST;
-    /// A cluster that is mirrored has it, so that there is always something to copy (`MirrorClientConfig.HEARTBEATS_TOPIC`).
+    /// The heartbeats topic of a mirrored cluster, which ensures that there is always something to replicate
+    /// (`MirrorClientConfig.HEARTBEATS_TOPIC`).
     pub const HEARTBEATS: Self =
         Self(Self::FIRST_OF_MIRRORS + Self::MIRRORED_CLUSTERS as u16 * MirrorTopic::ALL.len() as u16);
 
-    /// Whether it is the brokers' own.
+    /// Returns whether the topic is broker-internal.
     pub const fn is_internal(self) -> bool {
         self.0 >= Self::FIRST_INTERNAL
     }
 
-    /// What `DefaultReplicationPolicy` calls the copy of a workload's topic, or of [`Topic::HEARTBEATS`], that a mirror makes of it
-    /// elsewhere; `None` for topics of another kind, and where there are more clusters than can be mirrored.
+    /// Returns the remote topic that `DefaultReplicationPolicy` names for a workload topic or [`Topic::HEARTBEATS`].
+    /// Returns `None` for other topics, or if `source` is beyond the limit of mirrored clusters.
     pub fn mirrored_from(self, source: ClusterId) -> Option<Self> {
         if self == Self::HEARTBEATS && source.0 < Self::MIRRORED_CLUSTERS {
             return Some(Self::of_mirror(MirrorTopic::Heartbeats, source));
@@ -144,34 +145,34 @@ impl Topic {
         is_possible.then(|| Self((u16::from(source.0) + 1) * Self::MOST + self.0))
     }
 
-    /// The cluster whose topic this is a copy of, if it is one.
+    /// Returns the source cluster if this is a remote topic.
     pub fn source(self) -> Option<ClusterId> {
         let is_copy = (Self::MOST..Self::FIRST_OF_MIRRORS).contains(&self.0);
         is_copy.then(|| ClusterId((self.0 / Self::MOST - 1) as u8))
     }
 
-    /// The topic that this is a copy of; the topic itself if it is none.
+    /// Returns the source topic of a remote topic, or the topic itself otherwise.
     pub fn original(self) -> Self {
         if self.source().is_some() { Self(self.0 % Self::MOST) } else { self }
     }
 
-    /// A topic that a mirror keeps for itself. `other` is the cluster at its other end.
+    /// Returns a MirrorMaker 2 internal topic. `other` is the cluster at the other end of the flow.
     pub fn of_mirror(purpose: MirrorTopic, other: ClusterId) -> Self {
         Self(Self::FIRST_OF_MIRRORS + u16::from(Self::MIRRORED_CLUSTERS) * purpose as u16 + u16::from(other.0))
     }
 
-    /// Whether it is a copy of [`Topic::HEARTBEATS`].
+    /// Returns whether this is a remote topic of [`Topic::HEARTBEATS`].
     pub fn is_copy_of_heartbeats(self) -> bool {
         let first = Self::of_mirror(MirrorTopic::Heartbeats, ClusterId(0));
         (first.0..Self::HEARTBEATS.0).contains(&self.0)
     }
 
-    /// The topic's name as it stands in znodes and reports.
+    /// Returns the name used in znodes and reports.
     pub fn name(self) -> String {
         self.to_string()
     }
 
-    /// The topic whose [`Topic::name`] is `name`.
+    /// Returns the topic whose [`Topic::name`] is `name`.
     pub fn parse(name: &str) -> Option<Self> {
         if name == CONSUMER_OFFSETS_NAME {
             return Some(Self::CONSUMER_OFFSETS);
@@ -216,23 +217,23 @@ impl fmt::Display for Topic {
     }
 }
 
-/// What a mirror keeps a topic for.
+/// The kinds of MirrorMaker 2 internal topic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MirrorTopic {
-    /// At the target: how far its tasks have come in the source.
+    /// On the target: the source offsets that the tasks have reached.
     Offsets = 0,
-    /// At the source: which of its records stands where at the target.
+    /// On the source: mappings from source offsets to target offsets.
     OffsetSyncs = 1,
-    /// At the target: where groups of the source would go on there.
+    /// On the target: translated offsets of the source's consumer groups.
     Checkpoints = 2,
-    /// At the target: the copy of the source's heartbeats.
+    /// On the target: the source's mirrored heartbeats.
     Heartbeats = 3,
 }
 
 impl MirrorTopic {
     const ALL: [Self; 4] = [Self::Offsets, Self::OffsetSyncs, Self::Checkpoints, Self::Heartbeats];
 
-    /// The topic's name before and behind that of the other cluster.
+    /// Returns the prefix and suffix around the other cluster's alias in the topic name.
     const fn around(self) -> (&'static str, &'static str) {
         match self {
             Self::Offsets => ("mm2-offsets.", ".internal"),
@@ -246,7 +247,7 @@ impl MirrorTopic {
 const CONSUMER_OFFSETS_NAME: &str = "__consumer_offsets";
 const HEARTBEATS_NAME: &str = "heartbeats";
 
-/// The cluster that is meant by a letter: `A` is the first one.
+/// Returns the cluster for an alias letter; `A` is the first.
 fn cluster(letter: &str) -> Option<ClusterId> {
     let [letter] = letter.as_bytes() else { return None };
     let number = letter.checked_sub(b'A')?;
@@ -254,7 +255,7 @@ fn cluster(letter: &str) -> Option<ClusterId> {
 }
 
 #[test]
-fn every_topic_has_a_name_of_its_own() {
+fn every_topic_has_a_unique_name() {
     let own = [0, 7, Topic::MOST - 1].map(Topic);
     let clusters = || (0..Topic::MIRRORED_CLUSTERS).map(ClusterId);
     let copies = clusters().flat_map(|source| own.map(|topic| topic.mirrored_from(source).unwrap()));
@@ -278,16 +279,16 @@ fn every_topic_has_a_name_of_its_own() {
         !Topic::HEARTBEATS.is_copy_of_heartbeats()
             && !Topic::of_mirror(MirrorTopic::Checkpoints, ClusterId(4)).is_copy_of_heartbeats()
     );
-    assert_eq!(Topic::parse("A.B.topic-3"), None, "a copy is not copied again");
+    assert_eq!(Topic::parse("A.B.topic-3"), None, "a remote topic is not mirrored again");
     assert_eq!((Topic(Topic::MOST).mirrored_from(ClusterId(0)), Topic(0).mirrored_from(ClusterId(5))), (None, None));
 }
 
 /// A process and the port it listens on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Address {
-    /// Who listens.
+    /// The listening process.
     pub process: ProcessId,
-    /// Where.
+    /// The listening port.
     pub port: Port,
 }
 
@@ -297,25 +298,25 @@ pub struct Address {
 pub struct Zxid(pub u64);
 
 impl Zxid {
-    /// Before every transaction.
+    /// Precedes every transaction.
     pub const ZERO: Self = Self(0);
 
-    /// The zxid of `epoch` and `counter`.
+    /// Builds a zxid from `epoch` and `counter`.
     pub const fn new(epoch: u32, counter: u32) -> Self {
         Self(((epoch as u64) << 32) | counter as u64)
     }
 
-    /// The epoch of the leader that proposed it.
+    /// Returns the epoch of the leader that proposed the transaction.
     pub const fn epoch(self) -> u32 {
         (self.0 >> 32) as u32
     }
 
-    /// Its number within the epoch; 0 stands for the epoch's NEWLEADER.
+    /// Returns the counter within the epoch; 0 is the epoch's NEWLEADER.
     pub const fn counter(self) -> u32 {
         self.0 as u32
     }
 
-    /// The next zxid of the same epoch.
+    /// Returns the next zxid of the same epoch.
     pub const fn next(self) -> Self {
         Self(self.0 + 1)
     }
@@ -337,7 +338,7 @@ pub struct TopicPartition {
 }
 
 impl TopicPartition {
-    /// Both in one number: partitions are compared all the time.
+    /// Packs both fields into one number, because partitions are compared on the hot path.
     const fn rank(self) -> u32 {
         (self.topic.0 as u32) << 16 | self.partition as u32
     }

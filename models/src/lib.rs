@@ -1,9 +1,11 @@
-//! What the processes of a Kafka deployment do, what can be observed of them, and which laws observations must obey.
+//! Models of the processes in a Kafka deployment, the observations they emit, and the invariants checked on those
+//! observations.
 //!
-//! Read [`process`] first: a process is a value with one entry point. Then [`zk`] and [`kafka`], the two systems, each
-//! bottom up; [`observation`], what leaves a process for people and checkers; and [`laws`], which read nothing else.
+//! Start with [`process`]: a process is a value with one entry point. Then read [`zk`] and [`kafka`], each bottom up;
+//! [`observation`], the events that processes emit for reports and checkers; and [`laws`], the invariants, which depend
+//! only on observations.
 //!
-//! Absent by design: clocks, threads, input and output, global state, unordered maps.
+//! By design, the crate uses no clocks, threads, I/O, global state or unordered maps.
 
 pub mod by_conn;
 pub mod defect;

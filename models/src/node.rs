@@ -1,4 +1,4 @@
-//! Every kind of process of the Kafka deployment, as one enum: no boxing and no dynamic dispatch on the way to a process.
+//! All process types of a Kafka deployment in one enum, which avoids boxing and dynamic dispatch on every input.
 
 use std::hash::Hash;
 
@@ -25,17 +25,17 @@ pub enum Node {
     ZooKeeper(Server),
     /// A Kafka broker.
     Broker(Broker),
-    /// A controller of KRaft mode.
+    /// A KRaft controller.
     Controller(Box<Controller>),
     /// A producing application.
     Producer(Producer),
     /// A consuming application.
     Consumer(Consumer),
-    /// Creates the topics.
+    /// The admin client that creates the topics.
     Admin(AdminClient),
     /// An application with a ZooKeeper session.
     Session(SessionClient),
-    /// A worker that copies topics of another cluster.
+    /// A MirrorMaker 2 worker.
     MirrorMaker(Box<MirrorMaker>),
 }
 
@@ -44,8 +44,8 @@ impl Process for Node {
     type Timer = Timer;
 
     fn on_input(&mut self, input: Input<Message, Timer>, ctx: &mut Context<'_, Message, Timer>) {
-        // Only brokers, controllers and Connect's workers have work to do before they go. `QuorumPeerMain` has no shutdown hook, and an
-        // application that is told to stop does not wait for its records: the kernel closes their sockets.
+        // Only brokers, controllers and Connect workers shut down gracefully. `QuorumPeerMain` has no shutdown hook,
+        // and an application does not flush its records on SIGTERM: the kernel closes their sockets.
         let has_work = matches!(self, Self::Broker(_) | Self::Controller(_) | Self::MirrorMaker(_));
         if matches!(input, Input::Terminate) && !has_work {
             return ctx.exit(TERMINATED);

@@ -1,4 +1,4 @@
-//! Options under their real names: a table per process kind gives each its default, its parser and its range.
+//! Configuration properties under their real names. One table per process type defines defaults, parsers and ranges.
 
 use std::fmt;
 
@@ -7,30 +7,30 @@ use thiserror::Error;
 /// Why an option could not be set.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum OptionError {
-    /// The model has no option of that name. That is no mistake of the operator: the real system may have it.
+    /// The property is not modelled. This need not be a user error: the real system may have it.
     #[error("option `{0}` is not modelled")]
     NotModelled(String),
-    /// The value is not one that the option can have.
+    /// The value is not valid for the property.
     #[error("option `{name}`: `{value}` is not valid; expected {expected}")]
     Invalid {
-        /// The option.
+        /// The property name.
         name: &'static str,
-        /// What was given.
+        /// The rejected value.
         value: String,
-        /// What would be valid.
+        /// Description of the valid values.
         expected: String,
     },
 }
 
-/// A type that an option can have.
+/// The value type of a configuration property.
 pub trait OptionValue: Sized + fmt::Debug {
-    /// Reads a value as the real system's configuration parser does.
+    /// Parses a value the way the real system's configuration parser does.
     ///
     /// # Errors
-    /// A phrase that says what would be valid.
+    /// Returns a description of the valid values.
     fn parse(text: &str) -> Result<Self, String>;
 
-    /// Writes the value as the real system's configuration file has it.
+    /// Formats the value as it would appear in a configuration file.
     fn show(&self) -> String;
 }
 
@@ -73,7 +73,7 @@ impl<T: OptionValue> OptionValue for Option<T> {
     }
 }
 
-/// One option of a table, for `--help`-like listings and for finding the nearest word.
+/// A row of a property table, used for listings and spelling suggestions.
 #[derive(Clone, Debug)]
 pub struct OptionInfo {
     /// The real name.
@@ -95,7 +95,7 @@ macro_rules! options {
     ) => {
         $(#[$doc])*
         #[derive(Clone, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
-        // A replay file from before there was an option has its default.
+        // Replay files that predate a property get its default.
         #[serde(default)]
         pub struct $name {
             $( $(#[$field_doc])* #[doc = ""] #[doc = concat!("Option `", $real, "`, default `", stringify!($default), "`.")] pub $field: $ty, )*
@@ -108,10 +108,10 @@ macro_rules! options {
         }
 
         impl $name {
-            /// Sets the option of that real name.
+            /// Sets a property by its real name.
             ///
             /// # Errors
-            /// The model has no such option, or it cannot have that value.
+            /// Fails if the property is not modelled or the value is invalid.
             pub fn set(&mut self, name: &str, value: &str) -> Result<(), $crate::options::OptionError> {
                 match name {
                     $( $real => {
@@ -132,12 +132,12 @@ macro_rules! options {
                 }
             }
 
-            /// Every option with its value, written as in a configuration file, in the order of the table.
+            /// Returns every property and its value in configuration file syntax, in table order.
             pub fn values(&self) -> Vec<(&'static str, String)> {
                 vec![ $( ($real, $crate::options::OptionValue::show(&self.$field)), )* ]
             }
 
-            /// Every option that the model has, in the order of the table.
+            /// Returns every modelled property, in table order.
             pub fn table() -> Vec<$crate::options::OptionInfo> {
                 let defaults = Self::default();
                 vec![ $( $crate::options::OptionInfo {

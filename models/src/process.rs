@@ -1,8 +1,8 @@
-//! What a process is: a value with one entry point, fed with inputs and answering with effects.
+//! The process abstraction: a value with one entry point that consumes inputs and produces effects.
 //!
-//! The driver (the simulator's kernel, a test harness, a bridge) calls [`Process::on_input`] once per input, in an order of
-//! its choosing, with a time that never runs backwards for one process; then it carries out the effects in the order in
-//! which they were pushed. A process reaches nothing outside except through its [`Context`].
+//! The driver (the simulator's kernel, a test harness, a bridge) calls [`Process::on_input`] once per input, in any
+//! order it chooses, with a time that is monotonic for each process. It then applies the effects in the order they were
+//! pushed. A process reaches the outside only through its [`Context`].
 
 use std::collections::BTreeSet;
 use std::fmt::Debug;
@@ -18,48 +18,50 @@ use crate::time::{Instant, Span};
 
 /// A sans-IO process.
 pub trait Process: Clone {
-    /// What processes of this world say to each other.
+    /// The messages that processes exchange.
     type Message: Payload;
-    /// What timers of this world carry.
+    /// The timer payload.
     type Timer: Copy + Debug + Hash;
 
-    /// Takes one input. The first input of each incarnation is [`Input::Start`].
+    /// Handles one input. The first input of each incarnation is [`Input::Start`].
     fn on_input(&mut self, input: Input<Self::Message, Self::Timer>, ctx: &mut Context<'_, Self::Message, Self::Timer>);
 
-    /// The process stops existing. Afterwards it holds only what its disk would give back: all that was written if the
-    /// process alone died, only what a completed fsync covered if the host lost power. A prefix of the rest may survive,
-    /// as `random` says. Returns whether anything written was lost.
+    /// Crashes the process, leaving only its on-disk state: everything written if only the process died, or what a
+    /// completed fsync covered if the host lost power. `random` decides whether a prefix of the rest survives. Returns
+    /// whether any written data was lost.
     fn crash(&mut self, loss: Loss, random: &mut Random) -> bool;
 
-    /// Whether a thread that this timer wakes looks for input first, as a `select` with a timeout does. After the process has
-    /// stood still such a timer that has become due meanwhile comes behind everything that arrived; others keep their place.
+    /// Returns whether the thread woken by this timer polls for input first, like a `select` with a timeout. If such a
+    /// timer expires while the process is paused, it fires after all input that arrived meanwhile; other timers keep
+    /// their order.
     fn yields_to_input(_timer: &Self::Timer) -> bool {
         false
     }
 
-    /// Folds the whole state in, in a stable order.
+    /// Folds the whole state into the fingerprint, in a stable order.
     fn fold_state(&self, into: &mut Fingerprint);
 }
 
-/// What a message must tell the network and the fingerprint about itself.
+/// The properties of a message that the network and the fingerprint need.
 pub trait Payload: Clone + Debug {
-    /// Bytes on the wire, without TCP and IP headers.
+    /// Returns the size on the wire in bytes, without TCP and IP headers.
     fn wire_size(&self) -> u32;
-    /// Bytes of it that the sender writes first and by themselves, so that they travel in a segment of their own. Zero where
-    /// it writes the whole at once.
+    /// Returns the number of leading bytes that the sender writes separately, which travel in their own segment. Zero
+    /// if the message is written in one call.
     fn written_ahead(&self) -> u32 {
         0
     }
-    /// Folds the content in.
+    /// Folds the content into the fingerprint.
     fn fold(&self, into: &mut Fingerprint);
 }
 
-/// What happens to a process.
+/// An event delivered to a process.
 #[derive(Clone, Debug)]
 pub enum Input<M, T> {
     /// The process starts, for the first time or again after a crash.
     Start,
-    /// SIGTERM: the process is to end in its own way, with [`Context::exit`]. Its supervisor waits for that, up to a limit.
+    /// SIGTERM: the process should shut down and call [`Context::exit`]. Its supervisor waits for that, up to a
+    /// timeout.
     Terminate,
     /// A peer's connection to one of our listening ports is established.
     Accepted {
@@ -67,7 +69,7 @@ pub enum Input<M, T> {
         conn: ConnId,
         /// The port that was dialled.
         port: Port,
-        /// Who dialled.
+        /// The connecting process.
         peer: ProcessId,
     },
     /// A connection that we asked for is established.
@@ -79,58 +81,58 @@ pub enum Input<M, T> {
     Message {
         /// Our end.
         conn: ConnId,
-        /// What was said.
+        /// The message.
         message: M,
     },
-    /// A connection is gone, or could not be made. Nothing follows on it. Not delivered for connections that we closed.
+    /// A connection closed or failed to open; it gets no further input. Not delivered for connections that we closed.
     Closed {
         /// Our end.
         conn: ConnId,
-        /// How.
+        /// The reason for closing.
         reason: CloseReason,
     },
-    /// A datagram arrived; it may be a copy, and others may have been lost.
+    /// A datagram arrived. Datagrams may be duplicated or lost.
     Datagram {
-        /// Who sent it.
+        /// The sender.
         from: ProcessId,
-        /// What was said.
+        /// The message.
         message: M,
     },
     /// A timer fired. Timers that were cancelled do not.
     Timer {
-        /// The id that setting it returned.
+        /// The id returned when the timer was set.
         id: TimerId,
-        /// What it carries.
+        /// The timer payload.
         timer: T,
     },
-    /// A disk request ended.
+    /// A disk request completed.
     Disk {
-        /// The process's own number for it.
+        /// The token that the process gave the request.
         token: DiskToken,
-        /// Whether it worked.
+        /// The outcome.
         result: Result<(), DiskError>,
     },
 }
 
-/// How a connection ended, as `errno` would tell it.
+/// The reason a connection ended, as `errno` would report it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum CloseReason {
     /// The peer closed it; everything it sent before was delivered.
     Eof,
     /// The peer's kernel does not know the connection (process dead, host rebooted, closed with data unread).
     Reset,
-    /// Nobody listens there (RST in answer to SYN).
+    /// No process listens on the port (RST in response to SYN).
     Refused,
     /// The kernel gave up: `tcp_retries2` retransmissions or `tcp_syn_retries` SYNs went unanswered.
     TimedOut,
-    /// There is no way there: EHOSTUNREACH, ENETUNREACH and their kin, or a name that the resolver does not know.
+    /// No route to the peer (EHOSTUNREACH, ENETUNREACH and similar), or its name does not resolve.
     Unreachable,
 }
 
-/// Why a process exits that was told to, by [`Input::Terminate`].
+/// Exit reason of a process that received [`Input::Terminate`].
 pub const TERMINATED: &str = "terminated";
 
-/// How a disk request failed.
+/// The error of a failed disk request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum DiskError {
@@ -140,43 +142,43 @@ pub enum DiskError {
     Io,
 }
 
-/// What a crash takes away.
+/// The state lost in a crash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Loss {
     /// `kill -9` or exit: memory is gone, the page cache stays.
     Memory,
     /// Power loss or kernel panic: the page cache goes too, except for what the kernel happened to have written back.
     PageCache,
-    /// The same where nothing was written back: no byte is left that no completed fsync covered.
+    /// Power loss with no writeback: only data covered by a completed fsync survives.
     Unsynced,
     /// The process finds an empty disk when it starts again: a pod without its volume.
     Disk,
 }
 
-/// The disk of the host as processes on it see it. Kept by the driver, shared by the processes of a host.
+/// A host's disk as its processes see it. Owned by the driver and shared by the host's processes.
 #[derive(Clone, Debug, Hash)]
 pub struct DiskState {
-    /// Bytes that fit.
+    /// Capacity in bytes.
     pub capacity: u64,
-    /// Bytes of a block: even the smallest file takes one.
+    /// Block size in bytes; even the smallest file takes one block.
     pub block: u64,
     /// Bytes in use.
     pub used: u64,
     /// Bytes written since the last fsync began; they determine how long the next fsync takes.
     pub dirty: u64,
-    /// Set while writes fail for another reason than space.
+    /// Set while writes fail for a reason other than lack of space.
     pub failing: Option<DiskError>,
-    /// Directories on file systems of their own that fail with EIO: whose process, and its own number for the directory.
+    /// Directories on separate file systems that fail with EIO, as (process, the process's directory number).
     pub failing_dirs: BTreeSet<(ProcessId, u8)>,
 }
 
 impl DiskState {
-    /// What `mkfs` of ext4 and XFS gives a file system, unless it is small.
+    /// Default block size of `mkfs` for ext4 and XFS, except on small file systems.
     pub const BLOCK: u64 = 4_096;
 }
 
 impl Default for DiskState {
-    /// A sound, empty disk of 1 TB.
+    /// Returns a healthy, empty disk of 1 TB.
     fn default() -> Self {
         Self {
             capacity: 1_000_000_000_000,
@@ -189,85 +191,85 @@ impl Default for DiskState {
     }
 }
 
-/// What a process asks of its driver.
+/// A request from a process to its driver.
 #[derive(Clone, Debug)]
 pub enum Effect<M, T> {
     /// Accept connections on a port from now on.
     Listen(Port),
     /// Answer connection attempts to a port with RST from now on.
     Unlisten(Port),
-    /// Dial. Ends in [`Input::Opened`] or [`Input::Closed`].
+    /// Open a connection. Results in [`Input::Opened`] or [`Input::Closed`].
     Connect {
         /// Our end.
         conn: ConnId,
-        /// Whom.
+        /// The destination.
         to: Address,
     },
     /// Append a message to a connection's stream. Ignored if the connection is gone, as a write to a dying socket is.
     Send {
         /// Our end.
         conn: ConnId,
-        /// What to say.
+        /// The message.
         message: M,
     },
     /// Close a connection: what was sent is still delivered, what arrives is answered by RST.
     Close(ConnId),
     /// Send a datagram.
     SendDatagram {
-        /// Whom.
+        /// The destination.
         to: ProcessId,
-        /// What to say.
+        /// The message.
         message: M,
     },
-    /// Fire a timer.
+    /// Set a timer.
     SetTimer {
-        /// Its id.
+        /// The timer's id.
         id: TimerId,
-        /// How long from now by the process's own clock.
+        /// The delay, measured on the process's own clock.
         after: Span,
-        /// What it carries.
+        /// The timer payload.
         timer: T,
     },
-    /// Do not fire a timer.
+    /// Cancel a timer.
     CancelTimer(TimerId),
-    /// Make durable all that was written before. Ends in [`Input::Disk`].
+    /// Make all earlier writes durable. Completes with [`Input::Disk`].
     Fsync(DiskToken),
-    /// Read from the disk. Ends in [`Input::Disk`].
+    /// Read from the disk. Completes with [`Input::Disk`].
     Read {
-        /// The process's number for it.
+        /// Identifies the request in the completion.
         token: DiskToken,
-        /// How much.
+        /// Number of bytes to read.
         bytes: u64,
     },
-    /// Something that an operator or a checker could see.
+    /// Emit an event that an operator or a checker could see.
     Observe(Observation),
-    /// The process ends itself; its supervisor decides what follows. Later effects of the same input are dropped.
+    /// Exit the process; its supervisor decides what follows. Later effects of the same input are dropped.
     Exit {
-        /// For the timeline.
+        /// The reason shown in the timeline.
         reason: &'static str,
     },
 }
 
-/// What a process may ask of the world while it handles an input.
+/// A process's interface to its environment while it handles an input.
 #[derive(Debug)]
 pub struct Context<'a, M, T> {
-    /// Who is running.
+    /// The running process.
     pub me: ProcessId,
     /// The monotonic clock of the host: `System.nanoTime`. It may drift against true time, never jump.
     pub now: Instant,
     /// The wall clock of the host: `System.currentTimeMillis`. It may be off and may jump.
     pub wall: Instant,
-    /// The process's own stream of chance.
+    /// The process's own random stream.
     pub random: &'a mut Random,
     /// The host's disk.
     pub disk: &'a mut DiskState,
-    /// Numbers not yet used, kept by the driver from one input to the next.
+    /// Id counters, kept by the driver between inputs.
     pub numbers: &'a mut Numbers,
-    /// Where effects go.
+    /// Output buffer for effects.
     pub effects: &'a mut Vec<Effect<M, T>>,
 }
 
-/// The next unused ids of a process. They go on counting over its incarnations.
+/// The id counters of a process. They keep counting across incarnations.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Numbers {
     /// The next [`ConnId`]; the driver takes ids for accepted connections from here too.
@@ -301,7 +303,7 @@ impl<M, T> Context<'_, M, T> {
         self.effects.push(Effect::Unlisten(port));
     }
 
-    /// Dials `to`. Messages may be sent only after [`Input::Opened`].
+    /// Connects to `to`. Messages may be sent only after [`Input::Opened`].
     pub fn connect(&mut self, to: Address) -> ConnId {
         let conn = self.numbers.next_conn();
         self.effects.push(Effect::Connect { conn, to });
@@ -335,7 +337,7 @@ impl<M, T> Context<'_, M, T> {
         self.effects.push(Effect::CancelTimer(id));
     }
 
-    /// Writes `bytes` into the page cache of the host. What they mean is for the process to remember.
+    /// Writes `bytes` to the host's page cache. Only the size is tracked; the process keeps the content.
     ///
     /// # Errors
     /// The disk is full or failing; nothing was written.
@@ -352,16 +354,17 @@ impl<M, T> Context<'_, M, T> {
         Ok(())
     }
 
-    /// As [`Context::write`], into a directory that may be a file system of its own; `dir` is the process's number for it.
+    /// Like [`Context::write`], for a directory that may be a separate file system. `dir` is the process's number for
+    /// it.
     ///
     /// # Errors
-    /// The directory fails, or the disk is full or failing; nothing was written.
+    /// The directory is failing, or the disk is full or failing; nothing was written.
     pub fn write_to(&mut self, dir: u8, bytes: u64) -> Result<(), DiskError> {
         self.check_dir(dir)?;
         self.write(bytes)
     }
 
-    /// Whether a directory can be used at all. A full disk can.
+    /// Checks that a directory is usable. A full disk counts as usable.
     ///
     /// # Errors
     /// The directory or the whole disk fails with EIO.
@@ -371,8 +374,8 @@ impl<M, T> Context<'_, M, T> {
         if fails { Err(DiskError::Io) } else { Ok(()) }
     }
 
-    /// Takes what is left of the disk, as a write does that ends with ENOSPC in the middle. Returns how much that was.
-    /// A disk that says so without being full takes nothing.
+    /// Uses up the remaining disk space, like a write that hits ENOSPC partway, and returns the bytes consumed.
+    /// Consumes nothing if the disk has an injected error.
     pub fn fill(&mut self) -> u64 {
         if self.disk.failing.is_some() {
             return 0;
@@ -383,7 +386,7 @@ impl<M, T> Context<'_, M, T> {
         left
     }
 
-    /// Gives `bytes` of the disk back.
+    /// Frees `bytes` of disk space.
     pub fn free(&mut self, bytes: u64) {
         self.disk.used = self.disk.used.saturating_sub(bytes);
     }
@@ -393,7 +396,7 @@ impl<M, T> Context<'_, M, T> {
         self.effects.push(Effect::Fsync(token));
     }
 
-    /// Reads `bytes` from the disk; takes time, ends in [`Input::Disk`].
+    /// Reads `bytes` from the disk asynchronously; completes with [`Input::Disk`].
     pub fn read(&mut self, token: DiskToken, bytes: u64) {
         self.effects.push(Effect::Read { token, bytes });
     }
@@ -403,7 +406,7 @@ impl<M, T> Context<'_, M, T> {
         self.effects.push(Effect::Observe(observation.into()));
     }
 
-    /// Ends the process.
+    /// Exits the process.
     pub fn exit(&mut self, reason: &'static str) {
         self.effects.push(Effect::Exit { reason });
     }

@@ -1,7 +1,8 @@
-//! Chance: ChaCha8 streams keyed by (seed, purpose, entity), and draws from them in integer arithmetic.
+//! Randomness: ChaCha8 streams keyed by (seed, purpose, entity), sampled with integer arithmetic.
 //!
-//! `rand_chacha` promises the same words for the same key on every platform and version; samplers of `rand` do not, and
-//! `ln`/`exp` differ between platforms. So words come from the library and everything made of them is ours.
+//! `rand_chacha` guarantees the same output for the same key on every platform and version. The samplers of `rand` do
+//! not, and `ln`/`exp` differ between platforms. So only the raw words come from the library; all distributions are
+//! implemented here.
 
 use std::hash::Hasher;
 
@@ -11,57 +12,58 @@ use rand_core::{RngCore, SeedableRng};
 use crate::fingerprint::Fingerprint;
 use crate::time::Span;
 
-/// What a stream is for. Streams of different purposes never influence each other, so that removing a fault or adding a
+/// The purpose of a random stream. Streams with different purposes are independent, so removing a fault or adding a
 /// process does not reshuffle the rest of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u64)]
 pub enum Purpose {
-    /// Draws made by a process; the entity is its name.
+    /// A process's random choices; the entity is its name.
     Process = 1,
-    /// Fates of packets on one direction between two hosts; the entity is the pair of their names.
+    /// Packet delay and loss in one direction between two hosts; the entity is the pair of their names.
     Link = 2,
     /// Latencies and losses of a host's disk; the entity is the host's name.
     Disk = 3,
-    /// The schedule drawn from the seed; the entity numbers the fault.
+    /// The generated fault schedule; the entity is the fault number.
     Schedule = 4,
     /// The clock offset and drift of a host; the entity is the host.
     Clock = 5,
-    /// What the clients of the workload do; the entity is the client.
+    /// Behaviour of the workload's clients; the entity is the client.
     Workload = 6,
     /// Start-up times of processes; the entity is the process's name.
     Startup = 7,
-    /// When monitors scrape; the entity is the pair of the monitor's host and the process, by name.
+    /// Metrics scrape times; the entity is the pair of the scraper's host and the process, by name.
     Monitor = 8,
-    /// What a world of swarm testing is like; the entity numbers its aspects.
+    /// The generated cluster configuration in swarm testing; the entity is the aspect number.
     World = 9,
-    /// How guided search changes schedules; the entity numbers the case.
+    /// Schedule mutations in guided search; the entity is the case number.
     Search = 10,
-    /// Which simulated runs stand for measured ones where models are judged against themselves; the entity numbers the case.
+    /// Choice of simulated runs that stand in for measured ones when a model is compared with itself; the entity is the
+    /// case number.
     Resampling = 11,
-    /// How long operators take, and when a backup was made last; the entity numbers what they do.
+    /// Operator delays and the time of the last backup; the entity is the action number.
     Operator = 12,
 }
 
-/// The number of an entity that has a name. Names stay when others come and go, positions do not.
+/// Returns the entity number for a name. Unlike positions, names are stable when other entities are added or removed.
 pub fn named(name: &str) -> u64 {
     let mut fingerprint = Fingerprint::default();
     fingerprint.write(name.as_bytes());
     fingerprint.value()
 }
 
-/// The number of an ordered group of entities.
+/// Returns the entity number for an ordered group of entities.
 pub fn together(entities: &[u64]) -> u64 {
     let mut fingerprint = Fingerprint::default();
     entities.iter().for_each(|entity| fingerprint.fold(*entity));
     fingerprint.value()
 }
 
-/// A stream of chance.
+/// A deterministic random stream.
 #[derive(Clone, Debug)]
 pub struct Random(ChaCha8Rng);
 
 impl Random {
-    /// The stream of `purpose` and `entity` in the run of `seed`.
+    /// Creates the stream for `purpose` and `entity` in the run with `seed`.
     pub fn new(seed: u64, purpose: Purpose, entity: u64) -> Self {
         let mut key = [0u8; 32];
         key[..8].copy_from_slice(&seed.to_le_bytes());
@@ -71,7 +73,7 @@ impl Random {
         Self(ChaCha8Rng::from_seed(key))
     }
 
-    /// The next 64 bits.
+    /// Returns the next 64 bits.
     pub fn word(&mut self) -> u64 {
         self.0.next_u64()
     }
@@ -97,13 +99,13 @@ impl Random {
         }
     }
 
-    /// A span in `low..=high`.
+    /// Returns a span in `low..=high`.
     pub fn span(&mut self, low: Span, high: Span) -> Span {
         Span::from_ns(self.within(low.as_ns(), high.as_ns()))
     }
 
-    /// How long a thread that is ready to run waits for a core: at most `longest`, mostly far less (the product of five
-    /// uniform shares of it, a thirty-second in the mean and a hundredth in the median).
+    /// Samples the time a runnable thread waits for a core: `longest` times the product of five uniform fractions. The
+    /// mean is 1/32 of `longest` and the median about 1/100.
     pub fn wait(&mut self, longest: Span) -> Span {
         if longest == Span::ZERO {
             return longest;
@@ -113,12 +115,12 @@ impl Random {
         shares.into_iter().fold(longest, |left, share| left.scaled(share, 1 << 32))
     }
 
-    /// The mean of [`Random::wait`].
+    /// Returns the mean of [`Random::wait`].
     pub fn mean_wait(longest: Span) -> Span {
         longest / 32
     }
 
-    /// True with probability `numerator / denominator`.
+    /// Returns true with probability `numerator / denominator`.
     pub fn chance(&mut self, numerator: u64, denominator: u64) -> bool {
         self.below(denominator) < numerator
     }
@@ -138,12 +140,12 @@ impl Random {
         unreachable!("the draw is below the sum of the weights")
     }
 
-    /// An element of a non-empty slice.
+    /// Picks an element of a non-empty slice.
     pub fn pick<'a, T>(&mut self, items: &'a [T]) -> &'a T {
         &items[self.below(items.len() as u64) as usize]
     }
 
-    /// Fisher-Yates.
+    /// Shuffles `items` (Fisher-Yates).
     pub fn shuffle<T>(&mut self, items: &mut [T]) {
         for last in (1..items.len()).rev() {
             items.swap(last, self.below(last as u64 + 1) as usize);

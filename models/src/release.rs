@@ -1,4 +1,4 @@
-//! Releases of the real systems: their numbers, and what holds since which of them.
+//! Version numbers of the real systems, and tests for which versions contain a change.
 
 use std::fmt;
 
@@ -7,13 +7,13 @@ use crate::options::OptionError;
 /// A release, such as `2.8.1`. A later one compares greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Release {
-    /// What names the line of bug fix releases: `2.8`, and `0.11.0` of Kafka before 1.0.
+    /// The release line: `2.8`, or `0.11.0` for Kafka before 1.0.
     line: [u8; 3],
     fix: u8,
 }
 
 impl Release {
-    /// Reads a release with all its numbers; `None` if it is none.
+    /// Parses a full version number; returns `None` if `text` is not one.
     pub fn parse(text: &str) -> Option<Self> {
         let number = |text: &str| {
             let digits = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
@@ -27,7 +27,8 @@ impl Release {
         }
     }
 
-    /// The release that `text` names among those `known`, oldest first: itself, or the last of its line (`2.8`, `0.11`).
+    /// Finds `text` in `known` (sorted oldest first): an exact version, or the latest of a release line (`2.8`,
+    /// `0.11`).
     pub fn find(known: &[&str], text: &str) -> Option<Self> {
         let text = text.trim();
         let is_line =
@@ -35,9 +36,9 @@ impl Release {
         known.iter().rfind(|name| **name == text || is_line(name)).and_then(|name| Self::parse(name))
     }
 
-    /// Whether what came with `first` is in this release: `first` lists the first release of each line that has it, such as
-    /// `2.7.2, 2.8.1, 3.0.0`. Newer lines have it as well, unless it says `only`; older ones do not. Other words, such as
-    /// `never`, name no release.
+    /// Returns whether this version contains a change. `first` lists the first version with the change in each release
+    /// line, such as `2.7.2, 2.8.1, 3.0.0`. Newer lines have it too unless the entry ends in `only`; older lines do
+    /// not. Other words, such as `never`, match no version.
     pub fn has(self, first: &str) -> bool {
         let mut has = false;
         for entry in first.split(',') {
@@ -52,7 +53,7 @@ impl Release {
         has
     }
 
-    /// The line's name: `2.8`.
+    /// Returns the name of the release line, such as `2.8`.
     fn line_name(self) -> String {
         match self.line {
             [0, minor, patch] => format!("0.{minor}.{patch}"),
@@ -61,17 +62,17 @@ impl Release {
     }
 }
 
-/// Something that some releases do otherwise than the model, in a few words.
+/// A short description of a behaviour in which some versions differ from the model.
 #[derive(Clone, Copy, Debug)]
 pub enum Gap {
-    /// Those before the first ones that do as the model does.
+    /// Applies to versions before the given ones, which are the first to match the model.
     Before(&'static str, &'static str),
-    /// Those that have what the model has not.
+    /// Applies from the given versions on, which have a feature that the model lacks.
     Since(&'static str, &'static str),
 }
 
 impl Gap {
-    /// What it is, if it concerns a release.
+    /// Returns the description if the difference applies to `release`.
     pub fn of(self, release: Release) -> Option<&'static str> {
         match self {
             Self::Before(first, what) => (!release.has(first)).then_some(what),
@@ -80,15 +81,15 @@ impl Gap {
     }
 }
 
-/// An option whose default has changed: the first releases that have today's, as [`Release::has`] reads them, the option, and
-/// what its default was before.
+/// A property whose default changed: the first versions with the current default (in the syntax of [`Release::has`]),
+/// the property name, and the previous default.
 pub type ChangedDefault = (&'static str, &'static str, &'static str);
 
 impl Release {
-    /// Sets each option whose default of today came later than this release.
+    /// Restores the previous default of each property whose default changed after this version.
     pub fn restore(self, changed: &[ChangedDefault], mut set: impl FnMut(&str, &str) -> Result<(), OptionError>) {
         for (_, option, before) in changed.iter().filter(|(since, ..)| !self.has(since)) {
-            set(option, before).expect("what was a default is valid");
+            set(option, before).expect("a previous default is a valid value");
         }
     }
 }
@@ -114,7 +115,7 @@ fn releases_are_found_by_their_own_name_or_that_of_their_line() {
 }
 
 #[test]
-fn a_repair_reaches_the_lines_that_are_listed_and_all_newer_ones() {
+fn a_fix_reaches_the_lines_that_are_listed_and_all_newer_ones() {
     let has = |release, first| Release::parse(release).expect("a release").has(first);
     let first = "2.7.2, 2.8.1, 3.0.0";
     for (release, expected) in [

@@ -1,16 +1,15 @@
-//! A growing array in shared pieces, so that a clone of a long history costs a pointer and a short tail.
+//! A growable array stored in shared chunks, so that cloning a long history copies only a pointer and a short tail.
 
 use std::sync::Arc;
 
-/// Values in a piece: what a clone copies at most, and half of it on average.
+/// Values per chunk. A clone copies at most this many values, and half as many on average.
 const PIECE: usize = 32;
 
-/// A growing array whose clones share all pieces but the last, which is not full: it lies apart, where a write costs no
-/// look at who else holds it.
+/// A growable array whose clones share all full chunks. The last, partial chunk is owned, so writing to it needs no
+/// reference count check.
 #[derive(Clone, Debug)]
 pub struct SharedLog<T> {
-    /// Full ones. A clone takes one pointer, however many there are; the first piece that either of the two fills copies
-    /// the list.
+    /// The full chunks. A clone copies one pointer; the list itself is copied when either side next fills a chunk.
     sealed: Arc<Vec<Arc<[T]>>>,
     open: Vec<T>,
 }
@@ -22,17 +21,17 @@ impl<T> Default for SharedLog<T> {
 }
 
 impl<T: Copy> SharedLog<T> {
-    /// How many values there are.
+    /// Returns the number of values.
     pub fn len(&self) -> usize {
         self.sealed.len() * PIECE + self.open.len()
     }
 
-    /// Whether there is none.
+    /// Returns whether the log is empty.
     pub fn is_empty(&self) -> bool {
         self.open.is_empty() && self.sealed.is_empty()
     }
 
-    /// The value at `index`; nothing behind the end.
+    /// Returns the value at `index`, or `None` past the end.
     pub fn get(&self, index: usize) -> Option<T> {
         match index.checked_sub(self.sealed.len() * PIECE) {
             Some(index) => self.open.get(index).copied(),
@@ -40,12 +39,12 @@ impl<T: Copy> SharedLog<T> {
         }
     }
 
-    /// The last value.
+    /// Returns the last value.
     pub fn last(&self) -> Option<T> {
         self.get(self.len().checked_sub(1)?)
     }
 
-    /// All values, in order.
+    /// Iterates over the values in order.
     pub fn iter(&self) -> impl Iterator<Item = T> + '_ {
         self.sealed.iter().flat_map(|piece| piece.iter()).chain(&self.open).copied()
     }
@@ -70,7 +69,7 @@ impl<T: Copy> SharedLog<T> {
         Arc::make_mut(&mut self.sealed).truncate(len / PIECE);
     }
 
-    /// The first index at which `holds` is false; `holds` must be true up to some index and false from there.
+    /// Returns the first index at which `holds` is false. `holds` must be true for a prefix and false for the rest.
     pub fn partition_point(&self, holds: impl Fn(usize, T) -> bool) -> usize {
         let (mut low, mut high) = (0, self.len());
         while low < high {
@@ -100,7 +99,7 @@ impl<T: Copy> FromIterator<T> for SharedLog<T> {
 }
 
 #[test]
-fn a_clone_is_not_disturbed_and_cuts_hold_at_piece_borders() {
+fn truncation_works_at_chunk_boundaries_and_leaves_clones_intact() {
     for len in [0, 1, PIECE - 1, PIECE, PIECE + 1, 3 * PIECE, 3 * PIECE + 1] {
         let mut log: SharedLog<usize> = (0..3 * PIECE + 2).collect();
         let before = log.clone();

@@ -3,31 +3,30 @@
 use std::ops::{Index, IndexMut};
 use triomphe::Arc;
 
-/// An array whose clones share every element until one of them writes to it. For elements that own much and of which few
-/// change between two clones; a write costs a look at whether somebody else holds the element: a plain
-/// read, since the pointer is one without weak references.
+/// An array of copy-on-write elements, suited to large elements of which few change between clones. The uniqueness
+/// check on a write is a plain read, because the pointer type has no weak references.
 #[derive(Clone, Debug)]
 pub struct SharedVec<T>(Vec<Arc<T>>);
 
 impl<T> SharedVec<T> {
-    /// All elements, in order.
+    /// Iterates over the elements in order.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &T> + ExactSizeIterator {
         self.0.iter().map(|element| &**element)
     }
 
-    /// How many there are.
+    /// Returns the number of elements.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether there is none.
+    /// Returns whether the array is empty.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 }
 
 impl<T: Default> SharedVec<T> {
-    /// An array of `len` elements as they are by default.
+    /// Creates an array of `len` default elements.
     pub fn new(len: usize) -> Self {
         (0..len).map(|_| T::default()).collect()
     }
@@ -54,7 +53,7 @@ impl<T: Clone> IndexMut<usize> for SharedVec<T> {
 }
 
 #[test]
-fn a_write_parts_one_element_and_leaves_the_others_shared() {
+fn a_write_copies_one_element_and_leaves_the_others_shared() {
     let mut array: SharedVec<Vec<u64>> = SharedVec::new(3);
     array[1].push(7);
     let before = array.clone();

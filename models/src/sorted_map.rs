@@ -1,9 +1,9 @@
-//! A small ordered map that keeps its memory: for maps on the hot path that fill and empty all the time.
+//! A small ordered map that retains its allocation, for hot-path maps that are filled and emptied constantly.
 
 use crate::sorted_set::{find, place, take};
 
-/// A map as a sorted vector. Insertion before others and removal cost its length, so it is for at most some thousands of
-/// entries, or for keys that only grow and leave about in order.
+/// A map stored as a sorted vector. Removal and insertion before the end are O(n), so it suits at most a few thousand
+/// entries, or increasing keys that are removed roughly in order.
 #[derive(Clone, Debug, Hash)]
 pub(crate) struct SortedMap<K, V>(Vec<(K, V)>);
 
@@ -14,17 +14,17 @@ impl<K, V> Default for SortedMap<K, V> {
 }
 
 impl<K: Copy + Ord, V> SortedMap<K, V> {
-    /// The value of a key.
+    /// Returns the value for `key`.
     pub(crate) fn get(&self, key: K) -> Option<&V> {
         self.find(key).map(|index| &self.0[index].1)
     }
 
-    /// The value of a key.
+    /// Returns the value for `key` mutably.
     pub(crate) fn get_mut(&mut self, key: K) -> Option<&mut V> {
         self.find(key).map(|index| &mut self.0[index].1)
     }
 
-    /// Puts a value in, and returns the one that was there.
+    /// Inserts a value and returns the previous one.
     pub(crate) fn insert(&mut self, key: K, value: V) -> Option<V> {
         match self.place(key) {
             Ok(index) => Some(std::mem::replace(&mut self.0[index].1, value)),
@@ -35,7 +35,7 @@ impl<K: Copy + Ord, V> SortedMap<K, V> {
         }
     }
 
-    /// The value of a key, which is made if there is none.
+    /// Returns the value for `key`, inserting `make()` if there is none.
     pub(crate) fn get_or_insert_with(&mut self, key: K, make: impl FnOnce() -> V) -> &mut V {
         let index = match self.place(key) {
             Ok(index) => index,
@@ -47,28 +47,28 @@ impl<K: Copy + Ord, V> SortedMap<K, V> {
         &mut self.0[index].1
     }
 
-    /// Takes a value out.
+    /// Removes and returns the value for `key`.
     pub(crate) fn remove(&mut self, key: K) -> Option<V> {
         let index = self.find(key)?;
         take(&mut self.0, index).map(|(_, value)| value)
     }
 
-    /// Takes out what `keep` does not keep.
+    /// Keeps only the entries for which `keep` returns true.
     pub(crate) fn retain(&mut self, mut keep: impl FnMut(K, &V) -> bool) {
         self.0.retain(|(key, value)| keep(*key, value));
     }
 
-    /// Takes everything out.
+    /// Removes all entries.
     pub(crate) fn clear(&mut self) {
         self.0.clear();
     }
 
-    /// All entries, in order.
+    /// Iterates over the entries in key order.
     pub(crate) fn iter_mut(&mut self) -> impl Iterator<Item = (K, &mut V)> {
         self.0.iter_mut().map(|(key, value)| (*key, value))
     }
 
-    /// All values, in the order of their keys.
+    /// Iterates over the values in key order.
     pub(crate) fn values(&self) -> impl Iterator<Item = &V> {
         self.0.iter().map(|(_, value)| value)
     }
@@ -87,7 +87,7 @@ impl<K: Copy + Ord, V> SortedMap<K, V> {
 }
 
 #[test]
-fn it_does_what_a_tree_does() {
+fn it_behaves_like_a_btree_map() {
     let mut random = crate::random::Random::new(1, crate::random::Purpose::Process, 0);
     let (mut map, mut tree) = (SortedMap::default(), std::collections::BTreeMap::new());
     for n in 0..2_000u64 {

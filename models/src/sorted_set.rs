@@ -1,9 +1,9 @@
-//! A small ordered set that keeps its memory: for sets on the hot path that fill and empty all the time.
+//! A small ordered set that retains its allocation, for hot-path sets that are filled and emptied constantly.
 
-/// Lists up to this length are looked through from the end, where new items go: that is faster than halving them.
+/// Lists up to this length are scanned from the end, where new items go; that is faster than a binary search.
 const SHORT: usize = 16;
 
-/// Where the item with that key stands among `items`, which are in the order of their keys.
+/// Returns the index of the item with `key` in `items`, which are sorted by key.
 pub(crate) fn find<T, K: Copy + Ord>(items: &[T], key: K, key_of: impl Fn(&T) -> K) -> Option<usize> {
     if items.len() > SHORT {
         return items.binary_search_by(|item| key_of(item).cmp(&key)).ok();
@@ -11,7 +11,7 @@ pub(crate) fn find<T, K: Copy + Ord>(items: &[T], key: K, key_of: impl Fn(&T) ->
     items.iter().rposition(|item| key_of(item) == key)
 }
 
-/// The same, or else where it belongs.
+/// Like [`find`], but returns the insertion point as `Err` if the key is absent.
 pub(crate) fn place<T, K: Copy + Ord>(items: &[T], key: K, key_of: impl Fn(&T) -> K) -> Result<usize, usize> {
     if items.len() > SHORT {
         return items.binary_search_by(|item| key_of(item).cmp(&key));
@@ -23,12 +23,12 @@ pub(crate) fn place<T, K: Copy + Ord>(items: &[T], key: K, key_of: impl Fn(&T) -
     }
 }
 
-/// Takes out the item at an index, which is mostly the last one: then nothing has to be moved.
+/// Removes the item at `at`. It is usually the last one, in which case nothing has to move.
 pub(crate) fn take<T>(items: &mut Vec<T>, at: usize) -> Option<T> {
     if at + 1 == items.len() { items.pop() } else { Some(items.remove(at)) }
 }
 
-/// A set as a sorted vector. Insertion costs its length, so it is for sets of at most some thousands.
+/// A set stored as a sorted vector. Insertion is O(n), so it suits at most a few thousand items.
 #[derive(Clone, Debug, Hash)]
 pub(crate) struct SortedSet<T>(Vec<T>);
 
@@ -39,17 +39,17 @@ impl<T> Default for SortedSet<T> {
 }
 
 impl<T: Copy + Ord> SortedSet<T> {
-    /// Whether there is nothing in it.
+    /// Returns whether the set is empty.
     pub(crate) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Whether it holds `item`.
+    /// Returns whether the set contains `item`.
     pub(crate) fn contains(&self, item: &T) -> bool {
         find(&self.0, *item, |item| *item).is_some()
     }
 
-    /// Puts an item in. Returns whether it is new.
+    /// Inserts an item and returns whether it was new.
     pub(crate) fn insert(&mut self, item: T) -> bool {
         let place = place(&self.0, item, |item| *item);
         if let Err(index) = place {
@@ -58,7 +58,7 @@ impl<T: Copy + Ord> SortedSet<T> {
         place.is_err()
     }
 
-    /// Takes an item out. Returns whether it was there.
+    /// Removes an item and returns whether it was present.
     pub(crate) fn remove(&mut self, item: &T) -> bool {
         let place = find(&self.0, *item, |item| *item);
         if let Some(index) = place {
@@ -67,37 +67,37 @@ impl<T: Copy + Ord> SortedSet<T> {
         place.is_some()
     }
 
-    /// The least item.
+    /// Returns the smallest item.
     pub(crate) fn first(&self) -> Option<T> {
         self.0.first().copied()
     }
 
-    /// The least item above `item`.
+    /// Returns the smallest item greater than `item`.
     pub(crate) fn after(&self, item: T) -> Option<T> {
         let behind = place(&self.0, item, |item| *item).map_or_else(|behind| behind, |at| at + 1);
         self.0.get(behind).copied()
     }
 
-    /// The same for one who goes from item to item: `near` is where `item` was found, and then where the next one is. Items may come and go
-    /// meanwhile.
+    /// Like `after`, with a cursor for iteration: `near` holds the index where `item` was found and is updated to the
+    /// index of the result. The set may change between calls.
     pub(crate) fn after_near(&self, item: T, near: &mut usize) -> Option<T> {
         let at = *near;
         let is_at = |at: usize| self.0.get(at) == Some(&item);
         if is_at(at) {
             *near = at + 1;
         } else if !is_at(at.wrapping_sub(1)) {
-            // More has changed than the item before it, which is mostly taken out.
+            // The set changed by more than the usual removal of the preceding item.
             *near = place(&self.0, item, |item| *item).map_or_else(|behind| behind, |at| at + 1);
         }
         self.0.get(*near).copied()
     }
 
-    /// Takes everything out.
+    /// Removes all items.
     pub(crate) fn clear(&mut self) {
         self.0.clear();
     }
 
-    /// All items, in order.
+    /// Iterates over the items in order.
     pub(crate) fn iter(&self) -> std::slice::Iter<'_, T> {
         self.0.iter()
     }
@@ -113,7 +113,7 @@ impl<T: Copy + Ord> FromIterator<T> for SortedSet<T> {
 }
 
 #[test]
-fn it_does_what_a_tree_does() {
+fn it_behaves_like_a_btree_set() {
     let mut random = crate::random::Random::new(1, crate::random::Purpose::Process, 0);
     let (mut set, mut tree) = (SortedSet::default(), std::collections::BTreeSet::new());
     for _ in 0..2_000 {

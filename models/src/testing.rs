@@ -1,5 +1,5 @@
-//! A small driver for unit tests of single models: perfect streams with a fixed latency, links that can be held (what is
-//! sent stays under way until the release, as TCP would have it), kills and restarts. The real world is `sim`.
+//! A small driver for unit tests of individual models. It offers lossless streams with a fixed latency, links that can
+//! be held (data stays in flight until release, as with TCP), kills and restarts. The full simulator is in `sim`.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -9,7 +9,7 @@ use crate::process::{CloseReason, Context, DiskState, Effect, Input, Loss, Numbe
 use crate::random::{Purpose, Random};
 use crate::time::{Instant, Span};
 
-/// Takes this long to deliver anything and to fsync.
+/// Latency of every delivery and every fsync.
 pub(crate) const LATENCY: Span = Span::from_us(500);
 
 struct Slot<P> {
@@ -37,7 +37,7 @@ enum Segment<M> {
     Rst(CloseReason),
 }
 
-/// What was sent over a held link, in order.
+/// Events sent over a held link, in order.
 type UnderWay<P> = VecDeque<Event<<P as Process>::Message, <P as Process>::Timer>>;
 
 /// The driver.
@@ -82,27 +82,27 @@ impl<P: Process> Harness<P> {
         harness
     }
 
-    /// The time.
+    /// Returns the current time.
     pub(crate) fn now(&self) -> Instant {
         self.now
     }
 
-    /// A process.
+    /// Returns a process.
     pub(crate) fn process(&self, id: u16) -> &P {
         &self.slots[usize::from(id)].process
     }
 
-    /// A process, to be changed by hand.
+    /// Returns a process for direct modification.
     pub(crate) fn process_mut(&mut self, id: u16) -> &mut P {
         &mut self.slots[usize::from(id)].process
     }
 
-    /// The disk of a process.
+    /// Returns the disk of a process.
     pub(crate) fn disk_mut(&mut self, id: u16) -> &mut DiskState {
         &mut self.slots[usize::from(id)].disk
     }
 
-    /// Runs for a while.
+    /// Runs the simulation for `span`.
     pub(crate) fn run_for(&mut self, span: Span) {
         let end = self.now + span;
         while let Some((&key, _)) = self.queue.first_key_value()
@@ -121,7 +121,7 @@ impl<P: Process> Harness<P> {
         self.held.insert((ProcessId(b), ProcessId(a)));
     }
 
-    /// Delivers what was held, in order, and holds no more.
+    /// Releases the link and delivers the held events in order.
     pub(crate) fn release(&mut self, a: u16, b: u16) {
         for pair in [(ProcessId(a), ProcessId(b)), (ProcessId(b), ProcessId(a))] {
             self.held.remove(&pair);
@@ -131,7 +131,7 @@ impl<P: Process> Harness<P> {
         }
     }
 
-    /// `kill -9`, or power loss; the peers of its connections see them closed.
+    /// Simulates `kill -9` or power loss. Peers see their connections closed.
     pub(crate) fn crash(&mut self, id: u16, loss: Loss) {
         let cause = if loss == Loss::PageCache { DownCause::HostCrash } else { DownCause::Killed };
         self.take_down(id, loss, cause);
@@ -162,19 +162,19 @@ impl<P: Process> Harness<P> {
         self.push(self.now, Event::Input(ProcessId(id), incarnation, Input::Start));
     }
 
-    /// Whether a process runs.
+    /// Returns whether a process is running.
     pub(crate) fn is_up(&self, id: u16) -> bool {
         self.slots[usize::from(id)].up
     }
 
-    /// Hands a process what one of its timers would carry.
+    /// Delivers a timer payload to a process immediately.
     pub(crate) fn signal(&mut self, id: u16, timer: P::Timer) {
         // No timer has this id.
         self.slots[usize::from(id)].timers.insert(TimerId(0));
         self.input(id, Input::Timer { id: TimerId(0), timer });
     }
 
-    /// Feeds one input by hand.
+    /// Delivers one input directly.
     pub(crate) fn input(&mut self, id: u16, input: Input<P::Message, P::Timer>) {
         let incarnation = self.slots[usize::from(id)].incarnation;
         self.step(Event::Input(ProcessId(id), incarnation, input));

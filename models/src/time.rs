@@ -1,4 +1,4 @@
-//! Virtual time: whole nanoseconds since the run began. There is no `now()`; a process is told the time.
+//! Virtual time in whole nanoseconds since the start of the run. There is no `now()`; the driver passes the time in.
 
 use std::fmt;
 use std::ops::{Add, AddAssign, Div, Mul, Sub};

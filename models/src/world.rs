@@ -1,4 +1,4 @@
-//! The world of the Kafka deployment: what its processes say to each other and what their timers carry.
+//! The message and timer types shared by all processes of a Kafka deployment.
 
 use std::hash::Hash;
 
@@ -12,9 +12,9 @@ use crate::zk::{
     server::{ElectionPacket, QuorumPacket, ZkServerTimer},
 };
 
-/// The context of every process of this world.
+/// The context type of every process in the deployment.
 pub type Ctx<'a> = Context<'a, Message, Timer>;
-/// The input of every process of this world.
+/// The input type of every process in the deployment.
 pub type In = Input<Message, Timer>;
 
 /// ZooKeeper's client port.
@@ -29,7 +29,7 @@ pub const KAFKA_PORT: Port = Port(9092);
 pub const CONTROLLER_PORT: Port = Port(9093);
 
 crate::numbered! {
-    /// Anything that is said in this world.
+    /// Any message between processes of the deployment.
     #[derive(Clone, Debug, PartialEq, Eq)]
     pub enum Message {
         /// Between a ZooKeeper client and a server.
@@ -44,16 +44,16 @@ crate::numbered! {
 }
 
 crate::numbered! {
-    /// What any timer of this world carries.
+    /// The payload of any timer in the deployment.
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]
     pub enum Timer {
-        /// Of a ZooKeeper server.
+        /// A ZooKeeper server's timer.
         ZkServer(ZkServerTimer) = 0,
-        /// Of a ZooKeeper client.
+        /// A ZooKeeper client's timer.
         ZkClient(ZkClientTimer) = 1,
-        /// Of an application with a session of its own.
+        /// The timer of an application with its own ZooKeeper session.
         SessionClient = 2,
-        /// Of a Kafka process.
+        /// A Kafka process's timer.
         Kafka(kafka::Timer) = 3,
     }
 }
@@ -82,8 +82,8 @@ impl Payload for Message {
 }
 
 #[test]
-fn what_is_moved_at_every_event_stays_small() {
+fn types_moved_on_every_event_stay_small() {
     let effect = size_of::<crate::process::Effect<Message, Timer>>();
     let sizes = (size_of::<Message>(), size_of::<crate::observation::Observation>(), effect);
-    assert!(sizes.0 <= 64 && sizes.1 <= 64 && sizes.2 <= 72, "box what is large and rare: {sizes:?}");
+    assert!(sizes.0 <= 64 && sizes.1 <= 64 && sizes.2 <= 72, "box large, rare variants: {sizes:?}");
 }
