@@ -23,17 +23,17 @@ impl Connections {
         self.0.insert(conn, Connection::default());
     }
 
-    /// Whether it was there. What waits on it is dropped unread.
+    /// Removes the connection and drops its queued requests. Returns whether it existed.
     pub(super) fn remove(&mut self, conn: ConnId) -> bool {
         self.0.remove(conn).is_some()
     }
 
-    /// Takes all of them, to be closed.
+    /// Removes all connections and returns their ids, for the caller to close.
     pub(super) fn drain(&mut self) -> Vec<ConnId> {
         std::mem::take(&mut self.0).iter().map(|(conn, _)| conn).collect()
     }
 
-    /// A request came: gives it back if it is to be handled now.
+    /// Returns the request if it can be handled now; queues it if the connection is muted.
     pub(super) fn arrived(&mut self, origin: Origin, request: Request) -> Option<Request> {
         let connection = self.0.get_mut(origin.conn)?;
         if connection.busy.is_some() {
@@ -44,7 +44,7 @@ impl Connections {
         Some(request)
     }
 
-    /// A request is answered, or wants no answer: gives the one to be handled next.
+    /// Completes a request (answered, or needing no response) and returns the connection's next request.
     pub(super) fn answered(&mut self, origin: Origin) -> Option<(Origin, Request)> {
         let connection = self.0.get_mut(origin.conn)?;
         if connection.busy != Some(origin.correlation) {

@@ -1,4 +1,5 @@
-//! What a broker asks the controller itself, in either mode: ISR changes (`DefaultAlterPartitionManager`) and blocks of producer ids.
+//! The broker's own requests to the controller, in either mode: ISR changes (`DefaultAlterPartitionManager`) and
+//! producer id blocks.
 
 use std::sync::Arc;
 
@@ -10,7 +11,7 @@ use crate::time::Span;
 use crate::world::{Ctx, Timer};
 
 impl Broker {
-    /// Something happened on a connection. Gives it back if it is not one of these conversations.
+    /// Handles a connection event. Returns it if the connection belongs to neither controller channel.
     pub(super) fn on_conversation(&mut self, ctx: &mut Ctx<'_>, input: ConnInput) -> Option<ConnInput> {
         if self.alter_partition.owns(input.conn()) {
             let response = self.alter_partition.on_input(ctx, input);
@@ -37,12 +38,12 @@ impl Broker {
         let broker_epoch = mode.broker_epoch();
         let request = Arc::new(AlterPartitionRequest { broker: parts.spec.id(), broker_epoch, partitions });
         let earlier = self.isr_changes.replace(Arc::clone(&request));
-        assert!(earlier.is_none(), "{:?} asks for ISR changes while others are under way", parts.spec.id());
+        assert!(earlier.is_none(), "{:?} sent AlterPartition while another was in flight", parts.spec.id());
         self.alter_partition.ask(ctx, Request::AlterPartition(request));
         self.after_alter_partition(ctx, None);
     }
 
-    /// The conversation went on, perhaps by the answer.
+    /// Handles the AlterPartition response, if any, and advances the channel.
     pub(super) fn after_alter_partition(&mut self, ctx: &mut Ctx<'_>, response: Option<Response>) {
         let Self { parts, mode, .. } = self;
         if let Some(Response::AlterPartition(answer)) = response
@@ -56,7 +57,7 @@ impl Broker {
         self.alter_partition.pump(ctx, || mode.find_controller(parts));
     }
 
-    /// Likewise.
+    /// Handles the AllocateProducerIds response, if any, and advances the channel.
     pub(super) fn after_allocate_ids(&mut self, ctx: &mut Ctx<'_>, response: Option<Response>) {
         if let Some(Response::AllocateProducerIds(answer)) = response {
             self.producer_ids.on_block(ctx.now, answer);
@@ -68,5 +69,5 @@ impl Broker {
     }
 }
 
-/// `DefaultAlterPartitionManager.handleAlterPartitionResponse`: a request refused as a whole is sent again after this.
+/// Retry backoff after a top-level error (`DefaultAlterPartitionManager.handleAlterPartitionResponse`).
 const ISR_RETRY: Span = Span::from_ms(50);

@@ -1,6 +1,6 @@
-//! `KafkaRequestHandlerPool`, as far as requests wait in it: for a partition that is locked while its ISR is stored
-//! (see [`Coordination::locked`](super::mode::Coordination::locked)). Each of them keeps one of `num.io.threads`. Once all of these
-//! wait, the broker serves nobody.
+//! `KafkaRequestHandlerPool`, modelled only for requests that block on a partition locked during an ISR write (see
+//! [`Coordination::locked`](super::mode::Coordination::locked)). Each blocked request occupies one of `num.io.threads`.
+//! Once all threads are blocked, the broker serves no requests.
 
 use std::collections::VecDeque;
 
@@ -10,17 +10,17 @@ use crate::kafka::group::messages::GroupRequest;
 use crate::kafka::protocol::{Origin, Request};
 use crate::world::Ctx;
 
-/// Requests that wait, in the order of their arrival.
+/// Waiting requests, in arrival order.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Handlers {
-    /// For a partition, each with a handler of its own.
+    /// Requests blocked on a partition lock, each occupying a handler thread.
     blocked: VecDeque<(Origin, Request)>,
-    /// For a handler.
+    /// Requests waiting for a free handler thread.
     queued: VecDeque<(Origin, Request)>,
 }
 
 impl Broker {
-    /// Gives a request back if it can be served now.
+    /// Returns the request if it can be served now; queues it otherwise.
     pub(super) fn admit(&mut self, origin: Origin, request: Request) -> Option<Request> {
         let Some(locked) = self.mode.locked() else { return Some(request) };
         if self.handlers.blocked.len() >= self.parts.spec.config.num_io_threads as usize {
@@ -33,7 +33,7 @@ impl Broker {
         None
     }
 
-    /// A partition has been unlocked: whoever waited tries again, though the next one may be locked by now.
+    /// Retries all waiting requests after a partition was unlocked. Another partition may be locked by now.
     pub(super) fn serve_blocked(&mut self, ctx: &mut Ctx<'_>) {
         let mut waiting = std::mem::take(&mut self.handlers);
         waiting.blocked.append(&mut waiting.queued);
@@ -42,14 +42,14 @@ impl Broker {
         }
     }
 
-    /// Whether a request cannot be answered without the lock of a partition.
+    /// Returns whether the request needs the partition's lock.
     fn needs(&self, request: &Request, id: TopicPartition) -> bool {
         match request {
             Request::Produce(produce) => produce.batches.iter().any(|(partition, _)| *partition == id),
             Request::Fetch(fetch) => self.parts.replicas.fetches(fetch, id),
             Request::OffsetsForLeaderEpoch(queries) => queries.iter().any(|query| query.partition == id),
             Request::ListOffsets(queries) => queries.iter().any(|query| query.partition == id),
-            // What is kept of a group is appended to its partition.
+            // Group state is appended to the group's offsets partition.
             Request::Group(request) => match &**request {
                 GroupRequest::Sync(sync) => self.groups.partition_of(&sync.membership.group) == id,
                 GroupRequest::Commit(commit) => self.groups.partition_of(&commit.membership.group) == id,
@@ -63,8 +63,8 @@ impl Broker {
         }
     }
 
-    /// Whether a request of the controller changes the role of a partition. It has `replicaStateChangeLock` in hand meanwhile,
-    /// which the controller's other requests need.
+    /// Returns whether a controller request changes the partition's role. Such a request holds
+    /// `replicaStateChangeLock`, which blocks the controller's other requests.
     fn changes(request: &Request, id: TopicPartition) -> bool {
         match request {
             Request::LeaderAndIsr(request) => request.partitions.iter().any(|told| told.partition == id),

@@ -34,7 +34,8 @@ impl Parts {
         }
     }
 
-    /// The leader according to the local replica, or else the metadata cache. Only a live one has an endpoint to pass on.
+    /// Returns the leader according to the local replica, or else the metadata cache. Only a live leader has an
+    /// endpoint to return.
     fn current_leader(&self, id: TopicPartition) -> Option<CurrentLeader> {
         let cached = || self.cache.partition(id).map(|known| (known.state.leader, known.state.leader_epoch));
         let (leader, leader_epoch) = self.replicas.leadership(id).or_else(cached)?;

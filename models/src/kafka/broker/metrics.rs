@@ -1,16 +1,16 @@
-//! The moment at which a broker's metrics are looked at.
+//! Reporting of the broker's metrics.
 
 use super::Broker;
 use crate::kafka::metrics::Metric;
 use crate::world::Ctx;
 
 impl Broker {
-    /// Whether it takes itself for the active controller: its gauge ActiveControllerCount, read live.
+    /// Returns whether this broker considers itself the active controller (the live value of ActiveControllerCount).
     pub fn is_active_controller(&self) -> bool {
         self.mode.is_active_controller()
     }
 
-    /// Reports what an input has changed.
+    /// Reports the metrics that the last input changed.
     pub(super) fn report_metrics(&mut self, ctx: &mut Ctx<'_>) {
         let state = self.parts.phase.state();
         if state != self.state {

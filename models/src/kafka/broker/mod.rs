@@ -1,7 +1,8 @@
-//! The broker process. It hands inputs to the parts that they belong to.
+//! The broker process, which dispatches inputs to its components.
 //!
-//! How it belongs to its cluster, by ZooKeeper or otherwise, is a matter of its [`mode`] alone; [`parts`] is its life in either of them.
-//! [`requests`] answers on accepted connections; [`conversations`] are what it asks the controller itself.
+//! [`mode`] handles cluster membership (ZooKeeper or KRaft), and [`parts`] holds the state and lifecycle common to both
+//! modes. [`requests`] serves accepted connections; [`conversations`] sends the broker's own requests to the
+//! controller.
 
 mod connections;
 mod conversations;
@@ -43,10 +44,10 @@ use crate::time::Span;
 use crate::world::{Ctx, In, Message, Timer};
 
 crate::numbered! {
-    /// What its timers carry.
+    /// The broker's timers.
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]
     pub enum BrokerTimer {
-        /// Of [`crate::kafka::zk_client::KafkaZkClient`]: a registration looks again.
+        /// Retry of a registration in [`crate::kafka::zk_client::KafkaZkClient`].
         RetryRegistration = 0,
         /// The ZooKeeper client reports AuthFailed although its session is alive (SASL fails late).
         ZkAuthFailed = 1,
@@ -54,39 +55,39 @@ crate::numbered! {
         ZkReinitialize = 2,
         /// Start-up waited `zookeeper.connection.timeout.ms` for a session.
         ZkConnectDeadline = 3,
-        /// A broker-to-controller channel looks again for a controller.
+        /// A broker-to-controller channel retries its controller lookup.
         ControllerLookup(u8) = 4,
-        /// The pause between two attempts at controlled shutdown is over.
+        /// End of the backoff between controlled shutdown attempts.
         ControlledShutdownRetry = 5,
-        /// The pause after a refused AlterPartition is over.
+        /// End of the backoff after a rejected AlterPartition.
         IsrRetry = 6,
-        /// Of [`crate::kafka::group::GroupCoordinator`]: some deadline of a group has come.
+        /// A group deadline in [`crate::kafka::group::GroupCoordinator`].
         GroupExpiry = 7,
-        /// `isr-change-propagation`, before protocol 2.7: are ISR changes to be told to the controller?
+        /// `isr-change-propagation`, before protocol 2.7: periodic check for ISR changes to report to the controller.
         IsrChangePropagation = 8,
-        /// A created topic has no leader yet and its client waits no longer; the number of the request.
+        /// A CreateTopics request, identified by its number, times out while a topic still has no leader.
         CreateTopicsTimeout(u32) = 9,
         /// A single extra ZooKeeper ping, which gives the regular ones a random phase.
         ZkPing = 10,
     }
 }
 
-/// What a broker is made of.
+/// Static configuration of a broker.
 #[derive(Clone, Debug, Hash)]
 pub struct BrokerSpec {
     /// `server.properties`.
     pub config: Arc<BrokerConfig>,
     /// `zookeeper.connect`.
     pub zookeeper: Arc<[Address]>,
-    /// Where each broker listens, this one included.
+    /// Listener address of every broker, including this one.
     pub addresses: Addresses,
-    /// Where each broker stands. Real brokers learn it from UpdateMetadata.
+    /// Rack of every broker. Real brokers learn it from UpdateMetadata.
     pub racks: Racks,
-    /// Which defects it has.
+    /// Known bugs that are enabled.
     pub defects: Defects,
-    /// Which release it is, where the protocol alone does not decide what it does.
+    /// Kafka version, for behaviour that the inter-broker protocol version does not determine.
     pub release: Option<KafkaRelease>,
-    /// How it reads the metadata log, in KRaft mode; then there is no ZooKeeper.
+    /// Metadata quorum settings in KRaft mode; `None` in ZooKeeper mode.
     pub quorum: Option<Arc<RaftSpec>>,
 }
 
@@ -104,19 +105,19 @@ pub struct Broker {
     groups: GroupCoordinator,
     handlers: Handlers,
     alter_partition: ToController,
-    /// The AlterPartition request that is under way.
+    /// The AlterPartition request in flight.
     isr_changes: Option<Arc<AlterPartitionRequest>>,
     allocate_ids: ToController,
     producer_ids: ProducerIdManager,
     metrics: Metrics,
     /// BrokerState as last reported.
     state: u64,
-    /// Whether refusals name the current leader (KIP-951).
+    /// Whether error responses name the current leader (KIP-951).
     leader_hints: bool,
 }
 
 impl Broker {
-    /// Damages the index files of all its logs. Its next start finds out, and reads every log to build them anew.
+    /// Corrupts the index files of all logs. The next start detects this and reads every log to rebuild them.
     pub fn damage_indexes(&mut self) {
         self.parts.replicas.damage_indexes();
     }
@@ -126,7 +127,7 @@ impl Broker {
         self.parts.replicas.offline_dirs().next().is_some()
     }
 
-    /// A broker that has never run.
+    /// Creates a broker that has never run.
     pub fn new(spec: BrokerSpec) -> Self {
         let (_, defects) = spec.config.rules(spec.defects);
         let spec = BrokerSpec { defects, ..spec };
@@ -180,12 +181,12 @@ impl Broker {
                 mode.start(ctx, parts);
             }
             Input::Terminate => self.terminate(ctx),
-            // Nobody speaks in datagrams with a broker.
+            // Brokers do not use datagrams.
             Input::Datagram { .. } => {}
         }
     }
 
-    /// SIGTERM. A second one changes nothing.
+    /// Handles SIGTERM. A second signal has no effect.
     fn terminate(&mut self, ctx: &mut Ctx<'_>) {
         let Self { parts, mode, .. } = self;
         match parts.phase {
@@ -222,15 +223,16 @@ impl Broker {
         }
     }
 
-    /// Whether the dialler believes that it speaks with another broker.
+    /// Returns whether the sender meant to reach a different broker.
     ///
-    /// `Defect::MisroutedConnection`: nobody says whom it means, and requests are served as far as this broker can.
+    /// With `Defect::MisroutedConnection`, requests do not name their target, and this broker serves them as best it
+    /// can.
     fn is_misrouted(&self, frame: &Frame) -> bool {
         let spec = &self.parts.spec;
         !spec.defects.has(Defect::MisroutedConnection) && frame.meant_for.is_some_and(|broker| broker != spec.id())
     }
 
-    /// Something happened on a connection that this broker dialled. While it stops only its mode still speaks with anybody.
+    /// Handles an event on an outgoing connection. During shutdown only the mode still uses its connections.
     fn on_conn(&mut self, ctx: &mut Ctx<'_>, input: ConnInput) {
         let Self { parts, mode, .. } = self;
         if parts.phase.is_stopping() {
@@ -292,7 +294,7 @@ impl Broker {
         }
     }
 
-    /// Acts on what the mode has heard. Returns whether it had heard anything.
+    /// Processes the mode's pending events. Returns whether there were any.
     fn hear(&mut self, ctx: &mut Ctx<'_>) -> bool {
         let mut any = false;
         while let Some(heard) = self.mode.hear(ctx, &mut self.parts) {
@@ -313,7 +315,7 @@ impl Broker {
         }
     }
 
-    /// Tells the group coordinator what became of its partitions and appends.
+    /// Passes partition changes and append results to the group coordinator.
     fn run_coordinator(&mut self, ctx: &mut Ctx<'_>) {
         let Self { groups, parts, .. } = self;
         while parts.replicas.has_coordinator_events() {
@@ -323,7 +325,7 @@ impl Broker {
         }
     }
 
-    /// Serves what waited behind requests that are settled now. Returns whether it served any.
+    /// Serves requests that were queued behind requests that have now completed. Returns whether it served any.
     fn serve_waiting(&mut self, ctx: &mut Ctx<'_>) -> bool {
         let mut served = false;
         while let Some(settled) = self.parts.replicas.answers().next_settled() {
@@ -342,7 +344,7 @@ impl Broker {
         served
     }
 
-    /// Does the next step of the end if the one before is done. Returns whether it did.
+    /// Runs the next shutdown step if the previous one is complete. Returns whether it made progress.
     fn go_on_stopping(&mut self, ctx: &mut Ctx<'_>) -> bool {
         let Self { parts, mode, .. } = self;
         let Phase::Stopping(reason) = parts.phase else { return false };

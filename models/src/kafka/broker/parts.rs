@@ -1,5 +1,5 @@
-//! What a broker is made of in either mode, and its life as far as it is the same: it loads its logs, registers, serves, and stops in
-//! order (`KafkaBroker`, and what `KafkaServer` and `BrokerServer` have in common).
+//! The mode-independent components and lifecycle of a broker: load logs, register, serve, shut down (`KafkaBroker`, and
+//! what `KafkaServer` and `BrokerServer` have in common).
 
 use std::sync::Arc;
 
@@ -17,30 +17,30 @@ use crate::observation::Observation;
 use crate::process::TERMINATED;
 use crate::world::{Ctx, KAFKA_PORT};
 
-/// How far the life of a broker has come.
+/// Lifecycle phase of a broker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Phase {
     Down,
-    /// The mode makes contact with the cluster; it ends with [`Parts::load_logs`].
+    /// The mode connects to the cluster. Ends with [`Parts::load_logs`].
     Starting,
-    /// `LogManager` loads and recovers the logs; nobody sees the broker meanwhile.
+    /// `LogManager` loads and recovers the logs. The broker is not yet visible to the cluster.
     Recovering,
-    /// The mode registers the broker; it ends with [`Parts::open`].
+    /// The mode registers the broker. Ends with [`Parts::open`].
     Registering,
     Running,
-    /// Told to end: everything is served while the mode has the leaderships moved; it ends with [`Parts::stop_serving`].
+    /// Controlled shutdown: requests are served while leaderships move away. Ends with [`Parts::stop_serving`].
     Leaving,
-    /// Nothing is served any more; with the reason for which the process will end.
+    /// No longer serving requests. Holds the exit reason.
     Stopping(&'static str),
 }
 
 impl Phase {
-    /// Whether requests are served.
+    /// Returns whether the broker serves requests.
     pub(crate) fn is_running(self) -> bool {
         matches!(self, Self::Running | Self::Leaving)
     }
 
-    /// Whether nothing is served any more.
+    /// Returns whether the broker has stopped serving and is about to exit.
     pub(crate) fn is_stopping(self) -> bool {
         matches!(self, Self::Stopping(_))
     }
@@ -64,7 +64,7 @@ pub(super) struct Meta {
     cluster_id: Option<Arc<str>>,
 }
 
-/// The parts of a broker that know of no mode. Its methods are what a mode may ask for.
+/// The mode-independent components of a broker. Its methods are the operations available to a mode.
 #[derive(Clone, Debug, Hash)]
 pub(crate) struct Parts {
     pub(crate) spec: BrokerSpec,
@@ -74,12 +74,12 @@ pub(crate) struct Parts {
     pub(crate) timer_phase: TimerPhase,
     pub(super) connections: Connections,
     pub(super) meta: Meta,
-    /// As the mode found it at this start.
+    /// The cluster id that the mode found at this start.
     cluster_id: Option<Arc<str>>,
 }
 
 impl Parts {
-    /// Those of a broker that has never run.
+    /// Creates the components of a broker that has never run.
     pub(super) fn new(spec: BrokerSpec) -> Self {
         let BrokerSpec { config, addresses, racks, defects, release, .. } = spec.clone();
         Self {
@@ -94,7 +94,7 @@ impl Parts {
         }
     }
 
-    /// Contact is made, with a cluster of this id: the logs are loaded, unless they belong to another one.
+    /// Loads the logs, or exits if they belong to a cluster other than `cluster_id`.
     pub(crate) fn load_logs(&mut self, ctx: &mut Ctx<'_>, cluster_id: Arc<str>) {
         if self.meta.cluster_id.as_ref().is_some_and(|known| *known != cluster_id) {
             return ctx.exit("InconsistentClusterIdException");
@@ -104,8 +104,8 @@ impl Parts {
         self.replicas.load_logs(ctx);
     }
 
-    /// The broker is registered: it listens and serves from now on. Returns whether; it stops where `meta.properties` cannot be
-    /// written.
+    /// Starts listening and serving after registration. Stops the broker and returns false if `meta.properties` cannot
+    /// be written.
     pub(crate) fn open(&mut self, ctx: &mut Ctx<'_>) -> bool {
         if self.replicas.write_meta(ctx).is_err() {
             self.fail_startup(ctx, "meta.properties cannot be written");
@@ -117,7 +117,7 @@ impl Parts {
         true
     }
 
-    /// Start-up failed once the logs were loaded. They are closed cleanly, so that the next start has nothing to recover.
+    /// Aborts start-up after the logs were loaded. They are closed cleanly, so the next start needs no recovery.
     pub(crate) fn fail_startup(&mut self, ctx: &mut Ctx<'_>, reason: &'static str) {
         self.phase = Phase::Stopping(reason);
         self.replicas.close_logs(ctx);
@@ -138,8 +138,8 @@ impl Parts {
         is_controlled
     }
 
-    /// `stopProcessingRequests`, then everything up to the logs. `asked` is the connection on which the controller was asked to let
-    /// the broker go, if that was one of its own.
+    /// Stops serving (`stopProcessingRequests`) and closes the logs. `asked` is the dedicated controlled shutdown
+    /// channel, if there was one.
     pub(crate) fn stop_serving(&mut self, ctx: &mut Ctx<'_>, asked: Option<Channel>) {
         self.phase = Phase::Stopping(TERMINATED);
         ctx.unlisten(KAFKA_PORT);
@@ -153,8 +153,8 @@ impl Parts {
         self.replicas.close_logs(ctx);
     }
 
-    /// What clients and coordinators are told from now on: controller and live brokers as a whole, partitions where they changed.
-    /// Replicas look up at their next request or fetch who is alive.
+    /// Updates the metadata served to clients and coordinators: the controller and live brokers in full, partitions
+    /// incrementally. Replicas see liveness changes at their next request or fetch.
     pub(crate) fn update_metadata(&mut self, ctx: &mut Ctx<'_>, news: &UpdateMetadataRequest) {
         let others = self.cache.update(news);
         let served = |told: &PartitionLeadership| told.state.seen_as(told.partition);
@@ -166,18 +166,18 @@ impl Parts {
         }
     }
 
-    /// Which partitions this broker leads and follows from now on. Those whose leader epoch is known already are left as they are, and
-    /// answered so. Coordinators follow by themselves.
+    /// Makes this broker leader or follower of the given partitions. Partitions whose leader epoch is already known are
+    /// left unchanged, and the response reports that. Coordinators are notified automatically.
     pub(crate) fn change_roles(&mut self, ctx: &mut Ctx<'_>, news: &LeaderAndIsrRequest) -> Response {
         self.replicas.leader_and_isr(ctx, &self.cache, news)
     }
 
-    /// Which partitions it follows no longer, and which of them it is to delete.
+    /// Stops following the given partitions, and deletes those marked for deletion.
     pub(crate) fn stop_replicas(&mut self, ctx: &mut Ctx<'_>, news: &StopReplicaRequest) -> Response {
         self.replicas.stop_replica(ctx, &self.cache, news)
     }
 
-    /// What has become of ISR changes that were taken with [`ReplicaManager::take_isr_changes`].
+    /// Applies the results of ISR changes taken with [`ReplicaManager::take_isr_changes`].
     pub(crate) fn on_isr_answer(
         &mut self,
         ctx: &mut Ctx<'_>,

@@ -1,4 +1,4 @@
-//! `RPCProducerIdManager`: producer ids from blocks that the controller hands out.
+//! `RPCProducerIdManager`: allocates producer ids from blocks assigned by the controller.
 
 use crate::id::ProducerId;
 use crate::kafka::protocol::ErrorCode;
@@ -9,23 +9,23 @@ use crate::time::{Instant, Span};
 struct Block {
     first: u64,
     size: u64,
-    /// How many were handed out.
+    /// Number of ids allocated so far.
     used: u64,
 }
 
-/// The current block, the next one, and the demand for it. It does not block: KAFKA-15028.
+/// The current block of producer ids and the prefetched next one. Never blocks (KAFKA-15028).
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct ProducerIdManager {
     current: Block,
     next: Option<Block>,
-    /// A request is under way, or its block has not been begun.
+    /// Whether a request is in flight, or its block is not in use yet.
     requested: bool,
     not_before: Instant,
     demand: bool,
 }
 
 impl ProducerIdManager {
-    /// The next id, or `CoordinatorLoadInProgress` while there is none.
+    /// Returns the next id, or `CoordinatorLoadInProgress` if none is available.
     pub(super) fn generate(&mut self, now: Instant) -> Result<ProducerId, ErrorCode> {
         if self.current.used == self.current.size {
             let Some(next) = self.next.take() else {
@@ -43,17 +43,17 @@ impl ProducerIdManager {
         Ok(ProducerId(self.current.first + offset))
     }
 
-    /// Whether a block is to be asked for, told once.
+    /// Returns whether a new block must be requested, and clears the flag.
     pub(super) fn take_demand(&mut self) -> bool {
         std::mem::take(&mut self.demand)
     }
 
-    /// Whether it waits for the answer.
+    /// Returns whether a response is outstanding.
     pub(super) fn is_waiting(&self) -> bool {
         self.requested && self.next.is_none()
     }
 
-    /// The controller's answer.
+    /// Handles the controller's response.
     pub(super) fn on_block(&mut self, now: Instant, answer: Result<(u64, u32), ErrorCode>) {
         match answer {
             Ok((first, size)) => self.next = Some(Block { first, size: size.into(), used: 0 }),
@@ -64,7 +64,7 @@ impl ProducerIdManager {
         }
     }
 
-    /// The request was given up unanswered.
+    /// Records that the request timed out.
     pub(super) fn on_give_up(&mut self) {
         self.requested = false;
     }
@@ -83,7 +83,7 @@ const PREFETCH_PERCENT: u64 = 90;
 const RETRY_BACKOFF: Span = Span::from_ms(50);
 
 #[test]
-fn a_block_is_asked_for_when_nine_tenths_are_used() {
+fn a_block_is_requested_when_nine_tenths_are_used() {
     let mut ids = ProducerIdManager::default();
     let at = Instant::from_ns(1);
     let demand = |ids: &mut ProducerIdManager, count| {

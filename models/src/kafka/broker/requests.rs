@@ -1,4 +1,4 @@
-//! `KafkaApis`: each request of an accepted connection goes to the part that answers it.
+//! `KafkaApis`: routes each request to the component that handles it.
 
 use super::Broker;
 use crate::id::{Group, Topic};
@@ -11,7 +11,7 @@ use crate::time::Span;
 use crate::world::Ctx;
 
 impl Broker {
-    /// Handles a request. The answer may come now or with a later input.
+    /// Handles a request. The response may be sent now or on a later input.
     pub(super) fn serve(&mut self, ctx: &mut Ctx<'_>, origin: Origin, request: Request) {
         let mut next = Some((origin, request));
         while let Some((origin, request)) = next {
@@ -20,7 +20,7 @@ impl Broker {
         }
     }
 
-    /// Returns the request that waited behind this one, if this one wants no answer.
+    /// Handles one request. If it needs no response, returns the next request of its connection.
     fn handle(&mut self, ctx: &mut Ctx<'_>, origin: Origin, request: Request) -> Option<(Origin, Request)> {
         match request {
             Request::Produce(produce) => {
@@ -75,7 +75,7 @@ impl Broker {
         self.parts.replicas.answers().send(ctx, origin, response);
     }
 
-    /// `KafkaApis.getCoordinator`: from the metadata cache. A missing offsets topic is created by whoever is asked.
+    /// Answers from the metadata cache (`KafkaApis.getCoordinator`), and creates the offsets topic if it is missing.
     fn find_coordinator(&mut self, ctx: &mut Ctx<'_>, origin: Origin, group: &Group) {
         let partition = self.groups.partition_of(group);
         let leader = self.parts.cache.partition(partition).and_then(|known| known.state.leader);
@@ -90,8 +90,8 @@ impl Broker {
         }
     }
 
-    /// `DefaultAutoTopicCreationManager.createTopics`: any broker sees to it, with its own defaults. The client hears
-    /// that the topic is unknown, and asks again.
+    /// Creates unknown topics with this broker's defaults (`DefaultAutoTopicCreationManager.createTopics`). The client
+    /// gets an unknown-topic error and retries.
     fn auto_create_topics(&mut self, ctx: &mut Ctx<'_>, unknown: &[Topic]) {
         let missing: Vec<_> = unknown.iter().filter(|t| !self.mode.is_creating(**t)).map(|t| (*t, 0, 0)).collect();
         if !missing.is_empty() {
@@ -111,7 +111,7 @@ impl Broker {
     }
 }
 
-/// Reports the ends of logs that clients are told.
+/// Emits an observation for each end offset returned to a client.
 fn observe_ends(ctx: &mut Ctx<'_>, queries: &[OffsetQuery], response: &Response) {
     let Response::ListOffsets(answers) = response else { return };
     for (query, answer) in queries.iter().zip(answers) {

@@ -12,7 +12,8 @@ use crate::time::Instant;
 use crate::world::KAFKA_PORT;
 use crate::zk::client::scripted::{Cast, Conduct, ScriptedServer, server_address};
 
-/// Says what it is told to (by datagram) to broker `to`, and answers requests from a list; silent when the list is empty.
+/// Scripted peer. Forwards requests injected by datagram to broker `to`, and answers incoming requests from a list
+/// until that is empty.
 #[derive(Clone, Debug, Hash)]
 struct Peer {
     to: Address,
@@ -61,11 +62,11 @@ impl Peer {
     }
 }
 
-/// A conversation with the controller and nothing else. A datagram makes it ask.
+/// Test process with only a controller channel. A datagram makes it send a request.
 #[derive(Clone, Debug, Hash)]
 struct Asker {
     channel: ToController,
-    /// The one that is known to be active.
+    /// The known active controller.
     controller: Option<(BrokerId, Address)>,
     answers: Vec<Response>,
 }
@@ -213,7 +214,7 @@ fn broker_epochs(stage: &Stage) -> Vec<i64> {
 }
 
 #[test]
-fn start_up_gives_up_without_zookeeper_and_while_its_former_registration_stands() {
+fn start_up_fails_without_zookeeper_and_while_the_previous_registration_exists() {
     let mut stage = broker_stage(Conduct::HangUp);
     run_ms(&mut stage, 17_999);
     assert_eq!(exits(&stage), []);
@@ -230,7 +231,7 @@ fn start_up_gives_up_without_zookeeper_and_while_its_former_registration_stands(
     run_ms(&mut stage, 10);
     assert_eq!(heard(&mut stage, 2).len(), 1, "it serves");
 
-    // Dead and back before its session is: fatal, as often as the supervisor tries.
+    // Restarting before the old session expires is fatal, however often the supervisor tries.
     stage.crash(1, Loss::Memory);
     stage.restart(1);
     run_ms(&mut stage, 2_000);
@@ -259,7 +260,8 @@ fn a_broker_registers_again_after_its_session_expired_and_serves_meanwhile() {
     assert_ne!(stage.process_mut(0).server().nodes["/brokers/ids/5"].1.ephemeral_owner, first);
 }
 
-/// When a broker has closed its logs that is told to stop at 2 s and reaches neither ZooKeeper nor the controller.
+/// Returns the time at which a broker closes its logs, if it gets SIGTERM at 2 s and can reach neither ZooKeeper nor
+/// the controller.
 fn closes_its_logs_at(release: &str) -> Option<u64> {
     let release = Some(KafkaRelease::parse(release).expect("a release"));
     let spec = BrokerSpec { addresses: addresses(&[(5, 1), (8, 2)]), release, ..spec(5) };
@@ -277,7 +279,7 @@ fn closes_its_logs_at(release: &str) -> Option<u64> {
 }
 
 #[test]
-fn without_zookeeper_a_broker_stops_cleanly_once_the_controller_has_been_asked_in_vain() {
+fn without_zookeeper_a_broker_stops_cleanly_once_controlled_shutdown_has_failed() {
     // Three attempts of `request.timeout.ms`, and two pauses of 5 s.
     let closed = closes_its_logs_at("3.0.0").expect("it closes its logs");
     assert!((102_010..102_050).contains(&closed), "{closed}");
@@ -285,7 +287,7 @@ fn without_zookeeper_a_broker_stops_cleanly_once_the_controller_has_been_asked_i
 }
 
 #[test]
-fn control_requests_of_stale_controllers_and_to_former_lives_are_refused() {
+fn control_requests_with_a_stale_controller_or_broker_epoch_are_rejected() {
     let mut stage = broker_stage(Conduct::Serve);
     run_ms(&mut stage, 2_000);
     let epoch = broker_epochs(&stage)[0];
@@ -378,12 +380,12 @@ fn the_channel_keeps_its_controller_until_it_fails() {
     let request = || Request::AllocateProducerIds { broker: BrokerId(1), broker_epoch: 1 };
     tell(&mut stage, 0, request());
     run_ms(&mut stage, 1_000);
-    assert!(asked(&mut stage).iter().all(Vec::is_empty), "nobody is known to be controller");
+    assert!(asked(&mut stage).iter().all(Vec::is_empty), "no controller is known");
     name(&mut stage, (BrokerId(8), kafka_address(1)));
     run_ms(&mut stage, 4_000);
     assert_eq!(asked(&mut stage), [vec![1_102], vec![]]);
 
-    // 8 is silent. That 9 is controller now matters only when the request has timed out.
+    // Broker 8 does not respond. The move of the controller to 9 only takes effect once the request times out.
     name(&mut stage, (BrokerId(9), kafka_address(2)));
     let refusal = |error| Response::AllocateProducerIds(Err(error));
     peer_mut(&mut stage, 2).answers =
@@ -392,7 +394,7 @@ fn the_channel_keeps_its_controller_until_it_fails() {
     assert!(asked(&mut stage)[1].is_empty(), "not before 30 s");
     run_ms(&mut stage, 2_000);
     let [first, second] = asked(&mut stage);
-    assert_eq!((first.len(), second.len()), (1, 2), "NOT_CONTROLLER is no answer: it asks again");
+    assert_eq!((first.len(), second.len()), (1, 2), "NOT_CONTROLLER is retried");
     assert!((40..=70).contains(&(second[1] - second[0])), "after the reconnect back-off: {second:?}");
     let Actor::Asker(asker) = stage.process(0).subject() else { panic!("no asker") };
     assert_eq!(asker.answers, [refusal(ErrorCode::StaleBrokerEpoch)]);

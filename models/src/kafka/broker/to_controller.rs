@@ -1,4 +1,5 @@
-//! `BrokerToControllerChannelManager`: one request at a time to whoever is controller, until it is answered.
+//! `BrokerToControllerChannelManager`: sends one request at a time to the active controller, retrying until it is
+//! answered.
 
 use super::BrokerTimer;
 use crate::id::{Address, BrokerId, ConnId};
@@ -13,18 +14,18 @@ use crate::world::{Ctx, Timer};
 struct Asked {
     request: Request,
     at: Instant,
-    /// Its number on the channel, once sent.
+    /// Correlation id, once sent.
     sent: Option<u32>,
 }
 
-/// A conversation with the controller. The controller is looked up once and kept, whoever else is named
-/// later, until the connection breaks, a request times out or the answer is NOT_CONTROLLER.
+/// A channel to the controller. The controller is looked up once and kept, regardless of later metadata, until the
+/// connection breaks, a request times out or the response is NOT_CONTROLLER.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct ToController {
     number: u8,
     limits: ChannelLimits,
     request_timeout: Span,
-    /// How old a request may become; `None` is "as old as it takes".
+    /// Maximum age of a request; `None` retries forever.
     retry_timeout: Option<Span>,
     controller: Option<BrokerId>,
     channel: Option<Channel>,
@@ -55,7 +56,7 @@ impl ToController {
         }
     }
 
-    /// Whether a request is under way.
+    /// Returns whether a request is pending.
     pub(super) fn is_busy(&self) -> bool {
         self.asked.is_some()
     }
@@ -64,7 +65,7 @@ impl ToController {
         self.channel.as_ref().is_some_and(|channel| channel.conn() == Some(conn))
     }
 
-    /// Takes a request; [`ToController::pump`] sends it.
+    /// Queues a request for [`ToController::pump`] to send.
     pub(super) fn ask(&mut self, ctx: &Ctx<'_>, request: Request) {
         assert!(self.asked.is_none(), "one request at a time");
         self.asked = Some(Asked { request, at: ctx.now, sent: None });
@@ -81,7 +82,7 @@ impl ToController {
         }
     }
 
-    /// Gives up a request that could not be sent in time, and the controller that it was for (`failExpiredRequests`).
+    /// Drops a request that could not be sent in time, and forgets the controller (`failExpiredRequests`).
     pub(super) fn expire(&mut self, ctx: &Ctx<'_>) {
         let old = |asked: &Asked| self.retry_timeout.is_some_and(|limit| ctx.now - asked.at >= limit);
         if self.asked.as_ref().is_some_and(|asked| asked.sent.is_none() && old(asked)) {
@@ -90,7 +91,7 @@ impl ToController {
         }
     }
 
-    /// Something happened on the connection. Returns the controller's answer if this was it.
+    /// Handles a connection event. Returns the controller's response, if the event carried it.
     pub(super) fn on_input(&mut self, ctx: &mut Ctx<'_>, input: ConnInput) -> Option<Response> {
         let event = self.channel.as_mut()?.on_input(ctx, input);
         self.on_event(ctx, event)
@@ -119,8 +120,8 @@ impl ToController {
         None
     }
 
-    /// Sends what is to be sent, as far as that is possible now.
-    /// `find` tells where the active controller is known to be; it is asked only if there is none yet.
+    /// Sends the pending request if possible. `find` locates the active controller and is called only if none is
+    /// cached.
     pub(super) fn pump(&mut self, ctx: &mut Ctx<'_>, find: impl FnOnce() -> Option<(BrokerId, Address)>) {
         let Some(asked) = &self.asked else { return };
         if asked.sent.is_some() {
@@ -161,7 +162,7 @@ impl ToController {
     }
 }
 
-/// NOT_CONTROLLER anywhere in it (`errorCounts`).
+/// Returns whether the response contains NOT_CONTROLLER anywhere (`errorCounts`).
 fn is_refused(response: &Response) -> bool {
     match response {
         Response::AlterPartition(answer) => {
@@ -176,7 +177,7 @@ fn is_refused(response: &Response) -> bool {
     }
 }
 
-/// `doWork`: without a controller it looks again after this.
+/// Delay between controller lookups while none is known (`doWork`).
 const LOOKUP_PAUSE: Span = Span::from_ms(100);
 /// `reconnectBackoffMs` and its maximum in `buildNetworkClient`.
 const RECONNECT_BACKOFF: Span = Span::from_ms(50);

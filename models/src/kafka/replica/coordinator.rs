@@ -1,4 +1,5 @@
-//! What group coordinators need of the replicas: appends with `acks=all`, reads of a whole log, and word of who leads.
+//! The replica manager's interface to the group coordinator: `acks=all` appends, full log reads and leadership
+//! notifications.
 
 use std::sync::Arc;
 
@@ -14,51 +15,51 @@ use crate::kafka::protocol::{ErrorCode, ProduceResult, RecordBatch};
 use crate::time::{Instant, Span};
 use crate::world::Ctx;
 
-/// Bytes of a batch without its records.
+/// Size of a batch header in bytes.
 const BATCH_OVERHEAD: u32 = 61;
 
-/// Something that concerns the broker's group coordinator.
+/// A notification for the broker's group coordinator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum CoordinatorEvent {
-    /// The broker leads a partition of `__consumer_offsets` that it did not lead before.
+    /// The broker became leader of a `__consumer_offsets` partition.
     Elected {
         /// The partition's number.
         partition: u16,
         /// Its leader epoch.
         leader_epoch: i32,
     },
-    /// It follows, or the replica is gone.
+    /// The broker became a follower, or the replica was removed.
     Resigned {
         /// The partition's number.
         partition: u16,
-        /// The leader epoch, if the request told one.
+        /// The leader epoch, if the request carried one.
         leader_epoch: Option<i32>,
     },
     /// A log was read.
     Read {
-        /// The coordinator's number for the load.
+        /// The coordinator's id for the load.
         load: u64,
     },
     /// An append was replicated, or failed.
     Appended {
-        /// The coordinator's number for it.
+        /// The coordinator's id for the append.
         append: u64,
-        /// How it ended.
+        /// The result.
         error: ErrorCode,
-        /// Where its first record stands, if it stands anywhere.
+        /// Offset of the first record, if it was appended.
         base_offset: Option<u64>,
     },
 }
 
 impl ReplicaManager {
-    /// What has happened since the last call, in order.
+    /// Takes the pending coordinator events, in order.
     pub fn take_coordinator_events(&mut self) -> Vec<CoordinatorEvent> {
         let mut events = std::mem::take(&mut self.coordinator_events);
         events.append(&mut self.shared.produces.appended);
         events
     }
 
-    /// Whether anything has.
+    /// Returns whether any coordinator events are pending.
     pub fn has_coordinator_events(&self) -> bool {
         !(self.coordinator_events.is_empty() && self.shared.produces.appended.is_empty())
     }
@@ -77,8 +78,8 @@ impl ReplicaManager {
         self.append_and_answer(ctx, cache, Asker::Coordinator(append), Acks::All, deadline, &[(id, batch)]);
     }
 
-    /// Appends whatever the size of the ISR. [`CoordinatorEvent::Appended`] follows when the high watermark has passed the
-    /// records or leadership is lost, however long that takes.
+    /// Appends regardless of the ISR size. [`CoordinatorEvent::Appended`] follows, without a timeout, once the high
+    /// watermark passes the records or leadership is lost.
     pub(in crate::kafka) fn append_for_runtime(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -98,7 +99,7 @@ impl ReplicaManager {
         records: Arc<[CoordinatorRecord]>,
     ) -> Arc<RecordBatch> {
         let place = self.partitions.get(id).map(|partition| (partition.leader_epoch, partition.log.log_end()));
-        // Nobody produced these records, so what they say and where they stand is their identity.
+        // These records have no producer, so their content and position identify them.
         let identify = |record: &CoordinatorRecord| ValueId(Fingerprint::of(&(ctx.me, place, record)));
         Arc::new(RecordBatch {
             base_offset: 0,
@@ -111,7 +112,7 @@ impl ReplicaManager {
         })
     }
 
-    /// Reads a log from its start to LEO. [`CoordinatorEvent::Read`] follows when the disk has given it all.
+    /// Reads a log from its start to the LEO. [`CoordinatorEvent::Read`] follows when the disk read completes.
     pub fn read_for_coordinator(&mut self, ctx: &mut Ctx<'_>, id: TopicPartition, load: u64) -> Vec<Arc<RecordBatch>> {
         let log = self.partitions.get(id).map(|partition| &partition.log);
         let batches = log.map_or_else(Vec::new, |log| log.read(log.log_start(), log.log_end(), u64::MAX, true));
@@ -120,12 +121,12 @@ impl ReplicaManager {
         batches
     }
 
-    /// Leader and leader epoch according to the local replica, if there is one.
+    /// Returns the leader and leader epoch according to the local replica, if there is one.
     pub(in crate::kafka) fn leadership(&self, id: TopicPartition) -> Option<(Option<BrokerId>, i32)> {
         self.partitions.get(id).map(|partition| (partition.leader, partition.leader_epoch))
     }
 
-    /// A partition got a leader epoch.
+    /// Notifies the coordinator of a partition's new leader epoch. `led` is whether this broker was its leader before.
     pub(super) fn note_leadership(&mut self, id: TopicPartition, led: bool) {
         if id.topic != Topic::CONSUMER_OFFSETS {
             return;
@@ -141,7 +142,7 @@ impl ReplicaManager {
     }
 }
 
-/// The answer to the coordinator.
+/// Converts a produce result into a coordinator event.
 pub(super) fn appended(append: u64, result: ProduceResult) -> CoordinatorEvent {
     CoordinatorEvent::Appended { append, error: result.error, base_offset: result.base_offset }
 }

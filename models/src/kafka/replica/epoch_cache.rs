@@ -1,28 +1,28 @@
-//! `LeaderEpochFileCache`: which leader epoch begins at which offset of a log (KIP-101, KIP-279).
+//! `LeaderEpochFileCache`: the start offset of each leader epoch in a log (KIP-101, KIP-279).
 
 use crate::kafka::protocol::EpochEnd;
 
-/// Where an epoch begins.
+/// A leader epoch and its start offset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct EpochStart {
     epoch: i32,
     start: u64,
 }
 
-/// The epochs of one log. Epochs and start offsets both rise strictly. Every assignment is fsynced by the real system, so
-/// the cache is as durable as the records that it describes.
+/// The epochs of one log. Epochs and start offsets are both strictly increasing. Kafka fsyncs every assignment, so the
+/// cache is as durable as the records that it describes.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct EpochCache {
     entries: Vec<EpochStart>,
 }
 
 impl EpochCache {
-    /// The newest epoch.
+    /// Returns the latest epoch.
     pub(super) fn latest(&self) -> Option<i32> {
         self.entries.last().map(|entry| entry.epoch)
     }
 
-    /// Records that `epoch` begins at `start`. Entries that contradict it go (`truncateAndAppend`).
+    /// Records that `epoch` begins at `start`, and removes conflicting entries (`truncateAndAppend`).
     pub(super) fn assign(&mut self, epoch: i32, start: u64) {
         if self.entries.last().is_some_and(|last| last.epoch == epoch && last.start <= start) {
             return;
@@ -40,7 +40,8 @@ impl EpochCache {
         }
     }
 
-    /// Forgets epochs that end at or before `start`; the one that holds it begins there now (`truncateFromStart`).
+    /// Removes epochs that end at or before `start`, and makes the epoch containing `start` begin there
+    /// (`truncateFromStart`).
     pub(super) fn truncate_from_start(&mut self, start: u64) {
         let below = self.entries.partition_point(|entry| entry.start <= start);
         self.entries.drain(..below.saturating_sub(1));
@@ -49,8 +50,8 @@ impl EpochCache {
         }
     }
 
-    /// The largest epoch not above `epoch` and its end offset (`endOffsetFor`); `None` if undefined: the log, which ends at
-    /// `log_end`, knows no later epoch that could bound it.
+    /// Returns the largest epoch not above `epoch` and its end offset (`endOffsetFor`), or `None` if no later epoch
+    /// bounds it. The latest epoch ends at `log_end`.
     pub(super) fn end_offset_for(&self, epoch: i32, log_end: u64) -> Option<EpochEnd> {
         if self.latest() == Some(epoch) {
             return Some(EpochEnd { epoch, end_offset: log_end });

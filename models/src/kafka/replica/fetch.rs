@@ -1,4 +1,4 @@
-//! Serving fetches, to followers and consumers alike (`ReplicaManager.fetchMessages`, `DelayedFetch`).
+//! Fetch handling for followers and consumers (`ReplicaManager.fetchMessages`, `DelayedFetch`).
 
 use super::ReplicaManager;
 use super::partition::Read;
@@ -10,22 +10,22 @@ use crate::kafka::protocol::{ErrorCode, FetchRequest, FetchResponse, FetchedPart
 use crate::time::Span;
 use crate::world::Ctx;
 
-/// An answer in the making.
+/// A fetch response under construction.
 #[derive(Debug, Default)]
 struct Collected {
     partitions: Vec<FetchedPartition>,
     bytes: u64,
-    /// An error, a divergence or another replica to read from is answered at once.
+    /// Whether to respond immediately, because of an error, a diverging epoch or a preferred read replica.
     urgent: bool,
-    /// Partitions left out for lack of room follow this one.
+    /// The last partition that returned records. Any that were omitted for lack of space follow it.
     stopped_after: Option<TopicPartition>,
 }
 
 impl Collected {
-    /// Adds what a read found.
+    /// Adds the result of a read.
     fn add(&mut self, id: TopicPartition, read: Read) {
         if self.partitions.capacity() == 0 {
-            // Most answers are about one partition.
+            // Most responses contain one partition.
             self.partitions = Vec::with_capacity(1);
         }
         self.urgent |= read.error.is_some() || read.diverging.is_some() || read.preferred.is_some();
@@ -44,8 +44,8 @@ impl Collected {
 }
 
 impl ReplicaManager {
-    /// Reads and answers: at once if there is enough, an error or a divergence, else when there is, or after the wait time.
-    /// A fetch with session epoch 0 opens a session in place of the connection's old one.
+    /// Handles a fetch. Responds immediately if there is enough data, an error or a diverging epoch; otherwise once
+    /// there is, or after the maximum wait. Session epoch 0 replaces the connection's session with a new one.
     pub fn fetch(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, origin: Origin, request: &FetchRequest) {
         let id = match self.admit(origin, request) {
             Ok(Some(id)) => id,
@@ -72,14 +72,14 @@ impl ReplicaManager {
         self.shared.answers.send(ctx, origin, Response::Fetch(response));
     }
 
-    /// Whether a fetch reads a partition, be it named or known from its session.
+    /// Returns whether a fetch reads the partition, either explicitly or through its session.
     pub fn fetches(&self, request: &FetchRequest, id: TopicPartition) -> bool {
         let known = self.shared.sessions.get(request.session.id).filter(|_| request.session.epoch != 0);
         request.partitions.iter().any(|fetch| fetch.partition == id)
             || known.is_some_and(|session| session.partitions.contains_key(id))
     }
 
-    /// The session of a fetch; none if it is a full fetch of nothing.
+    /// Returns the fetch's session, or `None` for an empty full fetch.
     fn admit(&mut self, origin: Origin, request: &FetchRequest) -> Result<Option<u32>, ErrorCode> {
         if request.session.epoch == 0 {
             if let Some(old) = self.shared.sessions.of_conn(origin.conn) {
@@ -101,8 +101,8 @@ impl ReplicaManager {
         Ok(Some(id))
     }
 
-    /// Reads every partition that may have news, and takes note of where a follower stands. Only this read does so: not the
-    /// later ones of the same request.
+    /// Reads every partition that may have changed, and records a follower's position. Later reads for the same request
+    /// do not update the position.
     fn first_read(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, id: u32) -> Collected {
         let mut collected = Collected::default();
         let Some(session) = self.shared.sessions.get(id) else { return collected };
@@ -121,7 +121,7 @@ impl ReplicaManager {
             if read.error.is_none()
                 && let Some(partition) = self.partitions.get_mut(tp)
             {
-                // KAFKA-13141 (R09): a position that diverges is no progress; the defective leader stores it.
+                // KAFKA-13141 (R09): a diverging fetch offset is not progress, but a leader with the bug records it.
                 let trusted = self.shared.defects.has(Defect::DivergingFetchCountsAsProgress);
                 if let Some(follower) = replica.filter(|_| trusted || read.diverging.is_none()) {
                     partition.on_follower_fetch(ctx, cache, &mut self.shared, (follower, replica_epoch), &known.fetch);
@@ -145,7 +145,7 @@ impl ReplicaManager {
         collected
     }
 
-    /// Reads again for a fetch that waits.
+    /// Repeats the read for a delayed fetch.
     fn read_again(&mut self, cache: &MetadataCache, id: u32) -> Collected {
         let mut collected = Collected::default();
         let Some(session) = self.shared.sessions.get(id) else { return collected };
@@ -197,7 +197,7 @@ impl ReplicaManager {
         if let Some(session) = self.shared.sessions.get_mut(id) {
             for told in &collected.partitions {
                 if let Some(known) = session.partitions.get_mut(told.partition) {
-                    // A fetcher takes no high watermark from an error or a divergence (KAFKA-14704).
+                    // A fetcher ignores the high watermark next to an error or a diverging epoch (KAFKA-14704).
                     let taken = told.error == ErrorCode::None && told.diverging_epoch.is_none();
                     known.told = taken.then_some((told.high_watermark, told.log_start_offset));
                 }
@@ -208,8 +208,8 @@ impl ReplicaManager {
         self.shared.answers.send(ctx, origin, Response::Fetch(response));
     }
 
-    /// Answers the waiting fetches that were woken, if they have enough now (`DelayedFetch.tryComplete`). Called at the end of
-    /// whatever may have woken some, so that an answer holds everything that one request appended.
+    /// Completes the woken delayed fetches that now have enough data (`DelayedFetch.tryComplete`). Called at the end of
+    /// an operation, so that a response contains everything that one request appended.
     pub(super) fn complete_woken_fetches(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache) {
         while let Some(id) = self.shared.sessions.pop_woken() {
             let Some(waiting) = self.shared.sessions.get(id).and_then(|session| session.waiting) else { continue };
@@ -221,7 +221,7 @@ impl ReplicaManager {
         }
     }
 
-    /// Answers the waiting fetches whose time is over.
+    /// Completes the delayed fetches that have timed out.
     pub(super) fn expire_fetches(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache) {
         for id in self.shared.sessions.expired(ctx) {
             if let Some(waiting) = self.shared.sessions.take_waiting(id) {
@@ -231,7 +231,7 @@ impl ReplicaManager {
         }
     }
 
-    /// Closes a session: what it remembered for its followers is taken over by its partitions.
+    /// Closes a session, moving the follower state that it held back to the partitions.
     pub(super) fn close_session(&mut self, id: u32) {
         let Some(session) = self.shared.sessions.get(id) else { return };
         for tp in session.partitions.keys() {

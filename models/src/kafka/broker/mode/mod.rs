@@ -1,37 +1,44 @@
-//! The two ways in which a broker belongs to its cluster: by a session with ZooKeeper and a controller among the brokers, or by a quorum
-//! of controllers that keep the metadata as a log (KRaft).
+//! The two modes of cluster membership: a ZooKeeper session with a controller among the brokers, or a quorum of
+//! controllers that keep the metadata in a log (KRaft).
 //!
-//! A [`Broker`](super::Broker) is its [`Parts`], which know of no mode, and one [`Mode`]. This is the contract between them; whoever
-//! writes a mode implements [`Coordination`], adds a variant to [`Mode`], and touches nothing else in `broker/`.
+//! A [`Broker`](super::Broker) consists of its mode-independent [`Parts`] and one [`Mode`]. This module defines the
+//! contract between them. A new mode implements [`Coordination`] and adds a variant to [`Mode`]; nothing else in
+//! `broker/` changes.
 //!
-//! **What a mode does in the life of a broker**, in this order:
+//! **Lifecycle**, in this order:
 //!
-//! | the broker calls | the mode answers, then or with a later input, by |
+//! | the broker calls | the mode responds, immediately or on a later input, with |
 //! |---|---|
-//! | [`start`](Coordination::start) | [`Parts::load_logs`], once it knows the cluster's id |
-//! | [`register`](Coordination::register), when the logs are loaded | [`Parts::open`], or [`Parts::fail_startup`] |
-//! | [`leave`](Coordination::leave), on SIGTERM | [`Observation::ControlledShutdownEnd`] for each attempt, and [`Parts::stop_serving`] after the last |
-//! | [`close`](Coordination::close), when the logs are closed, until that is [`Closing::Done`] | the process ends |
+//! | [`start`](Coordination::start) | [`Parts::load_logs`], once it knows the cluster id |
+//! | [`register`](Coordination::register), when the logs are loaded | [`Parts::open`] or [`Parts::fail_startup`] |
+//! | [`leave`](Coordination::leave), on SIGTERM | [`Parts::stop_serving`] after the last attempt |
+//! | [`close`](Coordination::close), when the logs are closed | [`Closing::Done`] eventually; the process then exits |
 //!
-//! **What a mode tells the broker**, whenever it learns it:
+//! The mode emits [`Observation::ControlledShutdownEnd`] for each controlled shutdown attempt.
 //!
-//! - [`Parts::update_metadata`]: who is controller, which brokers live (fenced ones do not), how partitions stand. Clients, group
-//!   coordinators and fetches are served from that. Before the roles, so that a follower's new leader is known to be alive.
-//! - [`Parts::change_roles`] and [`Parts::stop_replicas`]: what of that concerns this broker's own replicas. These are the requests of
-//!   the ZooKeeper-mode controller; a metadata log's delta is put in the same words, with the epoch of the quorum's leader as
-//!   `controller_epoch`. `broker_epoch` is for the mode alone to look at. Not before the logs are loaded: they would be made anew.
+//! **Updates from the mode**, at any time:
 //!
-//! **What the broker asks a mode**: [`find_controller`](Coordination::find_controller) and [`broker_epoch`](Coordination::broker_epoch) for
-//! requests that it sends to the controller itself, which are AlterPartition for ISR changes and AllocateProducerIds;
-//! [`create_topics`](Coordination::create_topics); [`log_dir_failed`](Coordination::log_dir_failed).
+//! - [`Parts::update_metadata`]: the controller, the live (unfenced) brokers and the partition states. Clients, group
+//!   coordinators and fetches are served from these. It precedes role changes, so that a follower knows that its new
+//!   leader is alive.
+//! - [`Parts::change_roles`] and [`Parts::stop_replicas`]: changes to this broker's own replicas, as ZooKeeper-mode
+//!   controller requests. KRaft translates metadata deltas into the same requests, with the quorum leader's epoch as
+//!   `controller_epoch`. Only the mode checks `broker_epoch`. Neither may be called before the logs are loaded, because
+//!   that would recreate them.
 //!
-//! **Inputs.** The mode gets whatever is nobody else's: messages that are not Kafka's, what happens on connections that it dialled, its
-//! timers, and requests among brokers and controllers. It gets them to the end, also while the broker stops. An input may leave several
-//! things to act on; the broker takes them one by one with [`hear`](Coordination::hear), after every input of any kind.
+//! **Calls from the broker**: [`find_controller`](Coordination::find_controller) and
+//! [`broker_epoch`](Coordination::broker_epoch) for its own requests to the controller (AlterPartition and
+//! AllocateProducerIds); [`create_topics`](Coordination::create_topics);
+//! [`log_dir_failed`](Coordination::log_dir_failed).
 //!
-//! Effects go out through `ctx` in the order in which they are pushed, answers through [`ReplicaManager::answers`].
+//! **Inputs.** The mode receives every input that no other component owns, even during shutdown: non-Kafka messages,
+//! events on its own connections, its timers, and requests between brokers and controllers. An input may queue several
+//! events; the broker polls them with [`hear`](Coordination::hear) after every input.
+//!
+//! Effects are emitted through `ctx` in push order, and responses through [`ReplicaManager::answers`].
 //!
 //! [`ReplicaManager::answers`]: crate::kafka::replica::ReplicaManager::answers
+//!
 //! [`Observation::ControlledShutdownEnd`]: crate::observation::Observation::ControlledShutdownEnd
 
 mod kraft;
@@ -51,77 +58,79 @@ use crate::random::Random;
 use crate::time::Span;
 use crate::world::{Ctx, Message, Timer};
 
-/// What a mode heard.
+/// An event that a mode has processed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Heard {
-    /// Something that it has acted on.
+    /// An event that needs no action from the broker.
     Something,
-    /// [`Coordination::locked`] may be another partition now: requests that waited for it are served.
+    /// [`Coordination::locked`] may have changed, so blocked requests must be retried.
     Unlocked,
 }
 
-/// How far a mode has come with its own end.
+/// Progress of a mode's shutdown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Closing {
-    /// It waits for an input.
+    /// Waiting for an input.
     Waits,
-    /// It has done a step, and is to be asked again.
+    /// One step is complete; call again.
     Goes,
-    /// Nothing is left.
+    /// Shutdown is complete.
     Done,
 }
 
 /// A topic to be created, with its number of partitions and replication factor; 0 means the broker's default.
 pub(crate) type NewTopic = (Topic, u16, u16);
 
-/// What a broker needs of its mode. See the [module](self) for the order of things.
+/// The interface between a broker and its mode. The [module documentation](self) gives the order of calls.
 pub(crate) trait Coordination {
-    /// The process starts: contact is to be made.
+    /// Connects to ZooKeeper or the quorum when the process starts.
     fn start(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts);
 
-    /// The logs are loaded: the broker is to be registered.
+    /// Registers the broker once its logs are loaded.
     fn register(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts);
 
-    /// The broker is to end and serves on meanwhile: the controller is to move its leaderships away (controlled shutdown).
+    /// Starts controlled shutdown: the broker keeps serving while the controller moves its leaderships away.
     fn leave(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts);
 
-    /// The logs are closed: whatever the mode holds is to be given back, step by step.
+    /// Releases the mode's resources, one step per call, once the logs are closed.
     fn close(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) -> Closing;
 
-    /// A message that is not Kafka's.
+    /// Handles a non-Kafka message.
     fn on_message(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, conn: ConnId, message: Message);
 
-    /// Something happened on a connection that this process dialled, and that is not one of a fetcher's or of the broker's own
-    /// conversations with the controller.
+    /// Handles an event on an outgoing connection that belongs to neither a fetcher nor the broker's own controller
+    /// channels.
     fn on_conn(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, input: ConnInput);
 
-    /// A timer fired that the broker itself has not set.
+    /// Handles a timer that the broker itself did not set.
     fn on_timer(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, timer: Timer);
 
-    /// A request among brokers and controllers.
+    /// Handles a request between brokers and controllers.
     fn on_request(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, origin: Origin, request: Request);
 
-    /// A request to the disk has ended. Returns whether it was one of its own.
+    /// Handles a completed disk request. Returns whether the mode had issued it.
     fn on_disk(&mut self, _ctx: &mut Ctx<'_>, _token: DiskToken, _result: Result<(), DiskError>) -> bool {
         false
     }
 
-    /// Acts on the next thing that earlier inputs have left, if there is any.
+    /// Processes the next pending event, if any.
     fn hear(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) -> Option<Heard>;
 
-    /// Goes on with what waited for another part of the mode. Called after every input, behind [`Coordination::hear`].
+    /// Resumes work that waited for another part of the mode. Called after every input, following
+    /// [`Coordination::hear`].
     fn go_on(&mut self, _ctx: &mut Ctx<'_>, _parts: &mut Parts) {}
 
-    /// A log directory of the running broker failed, and others are left: the controller is to elect other leaders for what was in it.
+    /// Asks the controller to elect new leaders for the partitions in a failed log directory. Called only if the broker
+    /// is running and has other directories left.
     fn log_dir_failed(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts);
 
-    /// Where the active controller listens, as far as this broker knows.
+    /// Returns the id and address of the active controller, as known to this broker.
     fn find_controller(&self, parts: &Parts) -> Option<(BrokerId, Address)>;
 
-    /// The epoch of the broker's registration; -1 before the first. It rises with each.
+    /// Returns the broker epoch, which increases with each registration; -1 before the first.
     fn broker_epoch(&self) -> i64;
 
-    /// Creates topics, for a client that asks the controller for it, or (without `origin`) because this broker misses them.
+    /// Creates topics for a client's request or, without `origin`, by auto-creation.
     fn create_topics(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -131,24 +140,24 @@ pub(crate) trait Coordination {
         timeout: Span,
     );
 
-    /// Whether this broker is creating the topic.
+    /// Returns whether this broker is creating the topic.
     fn is_creating(&self, topic: Topic) -> bool;
 
-    /// Stores the ISR changes of this broker's partitions where that is not the controller's work. Returns false where it is: then the
-    /// broker asks it with AlterPartition.
+    /// Writes pending ISR changes directly, if leaders do so in this mode. Returns false if the broker must send
+    /// AlterPartition instead.
     fn store_isr_changes(&mut self, _ctx: &mut Ctx<'_>, _parts: &mut Parts) -> bool {
         false
     }
 
-    /// The partition that nobody can read or write, because its ISR is being stored.
+    /// Returns the partition that is locked against reads and writes while its ISR is being stored.
     fn locked(&self) -> Option<TopicPartition> {
         None
     }
 
-    /// Whether this process takes itself for the active controller.
+    /// Returns whether this process considers itself the active controller.
     fn is_active_controller(&self) -> bool;
 
-    /// Reports gauges of its own that an input has changed.
+    /// Reports the mode's gauges that the last input changed.
     fn report_metrics(&mut self, _ctx: &mut Ctx<'_>) {}
 }
 
@@ -161,7 +170,7 @@ pub(super) enum Mode {
 }
 
 impl Mode {
-    /// The mode that a specification asks for.
+    /// Creates the mode that `spec` selects.
     pub(super) fn new(spec: &BrokerSpec) -> Self {
         match &spec.quorum {
             Some(raft) => Self::Kraft(Box::new(KraftMode::new(spec, raft))),
@@ -169,8 +178,7 @@ impl Mode {
         }
     }
 
-    /// The process has ended, and this is the mode of its next life: it takes what the old one kept on disk. Returns whether anything of
-    /// that is lost.
+    /// Takes over the durable state of the previous incarnation. Returns whether any of it was lost.
     pub(super) fn inherit(&mut self, old: Self, loss: Loss, random: &mut Random) -> bool {
         match (self, old) {
             (Self::Kraft(mode), Self::Kraft(old)) => mode.inherit(*old, loss, random),

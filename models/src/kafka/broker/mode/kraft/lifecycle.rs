@@ -1,5 +1,5 @@
-//! `BrokerLifecycleManager`: a broker registers with the controller, tells it every few seconds that it lives, and asks to be let go.
-//! Over which connection that is said is its owner's matter.
+//! `BrokerLifecycleManager`: registers the broker with the controller, sends heartbeats and requests controlled
+//! shutdown. The owner provides the connection.
 
 use std::sync::Arc;
 
@@ -13,32 +13,32 @@ use crate::kafka::timer_phase::TimerPhase;
 use crate::time::Span;
 use crate::world::{Ctx, Timer};
 
-/// `BrokerState`, as far as the controller decides about it.
+/// The `BrokerState` values that depend on the controller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum State {
-    /// Until it knows its own registration.
+    /// Catching up with the metadata log, up to its own registration record.
     Starting,
-    /// It is fenced until it is ready, and the controller agrees.
+    /// Fenced until the broker is ready and the controller unfences it.
     Recovery,
     Running,
-    /// Whether the controller has answered since it wants to leave.
+    /// In controlled shutdown. `heard` is set once the controller has responded in this state.
     Leaving {
         heard: bool,
     },
 }
 
-/// What an answer has brought about.
+/// A state transition caused by a heartbeat response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Milestone {
-    /// The broker knows all that was there when it registered.
+    /// The broker has caught up with the metadata log as of its registration.
     CaughtUp,
-    /// It may serve.
+    /// The broker may serve requests.
     Unfenced,
-    /// It may stop.
+    /// The broker may shut down.
     Released,
 }
 
-/// See the module.
+/// Registration and heartbeat state of a broker.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Lifecycle {
     me: BrokerId,
@@ -54,7 +54,7 @@ pub(super) struct Lifecycle {
     ready: bool,
     failures: u32,
     under_way: bool,
-    /// What came up while a request was under way follows it at once.
+    /// Set if a request became due while another was in flight; it is then sent without delay.
     at_once: bool,
     timer: Option<TimerId>,
 }
@@ -77,7 +77,7 @@ impl Lifecycle {
         }
     }
 
-    /// The process starts. `clean_since`: the epoch of its last life, if that ended cleanly.
+    /// Starts registration. `clean_since` is the previous incarnation's broker epoch, if it shut down cleanly.
     pub(super) fn start(&mut self, ctx: &mut Ctx<'_>, clean_since: Option<i64>) {
         (self.incarnation, self.clean_since) = (ctx.random.word(), clean_since);
         set_timer(ctx, ms(self.config.initial_registration_timeout_ms), KraftTimer::RegistrationDeadline);
@@ -88,12 +88,12 @@ impl Lifecycle {
         self.broker_epoch
     }
 
-    /// Whether it has registered in this life.
+    /// Returns whether this incarnation has registered.
     pub(super) fn is_registered(&self) -> bool {
         self.broker_epoch != NO_EPOCH
     }
 
-    /// Whether a request is under way.
+    /// Returns whether a request is in flight.
     pub(super) fn is_waiting(&self) -> bool {
         self.under_way
     }
@@ -122,14 +122,14 @@ impl Lifecycle {
         self.schedule(ctx, Span::ZERO);
     }
 
-    /// The process stops: nothing more is said.
+    /// Cancels the next request.
     pub(super) fn stop(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(timer) = self.timer.take() {
             ctx.cancel(timer);
         }
     }
 
-    /// It is time for the next request, unless one is under way. `metadata_offset` is the last one that is applied.
+    /// Returns the next request, unless one is in flight. `metadata_offset` is the last applied offset.
     pub(super) fn on_timer(
         &mut self,
         metadata_offset: i64,
@@ -156,7 +156,7 @@ impl Lifecycle {
         })
     }
 
-    /// The answer, or nothing if there was none in time.
+    /// Handles a response; `None` means that the request timed out.
     pub(super) fn on_answer(&mut self, ctx: &mut Ctx<'_>, response: Option<Response>) -> Option<Milestone> {
         self.under_way = false;
         match response {
@@ -225,9 +225,9 @@ pub(super) fn set_timer(ctx: &mut Ctx<'_>, after: Span, timer: KraftTimer) -> Ti
 }
 
 const NO_EPOCH: i64 = -1;
-/// First pause after a failure.
+/// Initial backoff after a failure.
 const RESEND_PAUSE: Span = Span::from_ms(100);
-/// Between heartbeats of a broker that catches up.
+/// Heartbeat interval while the broker catches up.
 const STARTING_PAUSE: Span = Span::from_ms(10);
-/// Before the second heartbeat of one that leaves.
+/// Delay before the second heartbeat of a controlled shutdown.
 const LEAVING_PAUSE: Span = Span::from_ms(50);

@@ -16,8 +16,8 @@ use crate::world::Ctx;
 /// Exit reason of a broker whose metadata log cannot be written.
 const METADATA_DIR_FAILED: &str = "the metadata log directory has failed";
 
-/// Halts the broker if the directory of its metadata log fails (`ReplicaManager.handleLogDirFailure`, and the fault handler
-/// of the Raft client). Returns whether it did.
+/// Halts the broker if its metadata log directory has failed (`ReplicaManager.handleLogDirFailure`, and the Raft
+/// client's fault handler). Returns whether it halted.
 pub(super) fn halt_without_metadata_dir(ctx: &mut Ctx<'_>, parts: &Parts) -> bool {
     let has_failed = parts.spec.config.metadata_dir().is_some_and(|dir| ctx.check_dir(dir).is_err());
     if has_failed {

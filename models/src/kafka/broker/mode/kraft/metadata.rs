@@ -1,4 +1,5 @@
-//! What a broker has read of the metadata log, and what of it is news to its parts (`MetadataLoader`, `BrokerMetadataPublisher`).
+//! The broker's metadata image and its publication to the other components (`MetadataLoader`,
+//! `BrokerMetadataPublisher`).
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -11,17 +12,17 @@ use crate::kafka::kraft::snapshot::Snapshot;
 use crate::kafka::protocol::{LeaderAndIsrRequest, PartitionLeadership, UpdateMetadataRequest};
 use crate::world::Ctx;
 
-/// See the module.
+/// The metadata image and the changes that are not yet published.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Metadata {
     image: Image,
-    /// The last offset that it holds; -1 for none.
+    /// Last applied offset; -1 if none.
     offset: i64,
     changed: BTreeSet<TopicPartition>,
     brokers_changed: bool,
 }
 
-/// Who says so, as the parts want to know it.
+/// The epochs with which metadata is published.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Stamp {
     pub(super) controller_epoch: i32,
@@ -41,7 +42,7 @@ impl Metadata {
         self.brokers_changed || !self.changed.is_empty()
     }
 
-    /// Takes committed records.
+    /// Applies committed records.
     pub(super) fn apply(&mut self, batch: &Batch) {
         for (record, offset) in batch.records.iter().zip(batch.base_offset..) {
             self.image.replay(record, offset);
@@ -61,7 +62,7 @@ impl Metadata {
         self.offset = batch.next_offset() as i64 - 1;
     }
 
-    /// Takes a snapshot in place of all that it knows. What is the same as before is no news.
+    /// Replaces the image with a snapshot. Only partitions that differ count as changed.
     pub(super) fn load(&mut self, snapshot: &Snapshot) {
         let known = std::mem::replace(&mut self.image, snapshot.image.clone());
         let is_news = |(id, now): &(TopicPartition, &PartitionImage)| known.partition(*id) != Some(*now);
@@ -70,12 +71,12 @@ impl Metadata {
         self.offset = snapshot.id.end_offset as i64 - 1;
     }
 
-    /// What it has come to, with the offset after it.
+    /// Returns the next offset to apply and the current image.
     pub(super) fn state(&self) -> (u64, &Image) {
         ((self.offset + 1) as u64, &self.image)
     }
 
-    /// Tells the parts what they have not heard.
+    /// Publishes the pending changes to the broker's components.
     pub(super) fn publish(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, stamp: Stamp) {
         let changed = std::mem::take(&mut self.changed);
         self.brokers_changed = false;
@@ -89,7 +90,8 @@ impl Metadata {
         let partitions: Vec<_> = changed.into_iter().filter_map(told).collect();
         let own: Vec<_> = partitions.iter().filter(|told| told.replicas.contains(&controller)).cloned().collect();
         let live: Vec<_> = self.image.brokers().filter(|(_, known)| !known.fenced).map(|(id, _)| id).collect();
-        // Clients are told of any live broker as the controller; each passes on what is for it (`getRandomAliveBrokerId`).
+        // Clients may be given any live broker as the controller, since all forward requests
+        // (`getRandomAliveBrokerId`).
         let news = UpdateMetadataRequest {
             controller,
             controller_epoch,

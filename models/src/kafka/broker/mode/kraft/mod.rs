@@ -1,5 +1,5 @@
-//! KRaft mode (`BrokerServer`): the broker reads the metadata log as an observer of the quorum, and keeps a registration with the
-//! controller alive. What clients ask of the controller it passes on.
+//! KRaft mode (`BrokerServer`): the broker fetches the metadata log as an observer of the quorum, keeps its
+//! registration alive, and forwards clients' controller requests.
 
 mod lifecycle;
 mod log_dirs;
@@ -30,16 +30,16 @@ use crate::random::Random;
 use crate::time::Span;
 use crate::world::{Ctx, Message, Timer};
 
-/// Topics that the controller is asked to create.
+/// A CreateTopics request to forward to the controller.
 #[derive(Clone, Debug, Hash)]
 struct Creation {
-    /// The client that wants them; nobody where this broker misses them.
+    /// The requesting client; `None` if this broker auto-creates the topics.
     origin: Option<Origin>,
     topics: Vec<NewTopic>,
     timeout: Span,
 }
 
-/// What a broker has in KRaft mode alone.
+/// Broker state specific to KRaft mode.
 #[derive(Clone, Debug, Hash)]
 pub(in crate::kafka::broker) struct KraftMode {
     raft: Raft,
@@ -47,21 +47,21 @@ pub(in crate::kafka::broker) struct KraftMode {
     snapshots: SnapshotGenerator,
     rules: Rules,
     failed_dirs: FailedDirs,
-    /// Whether the logs are loaded, so that the parts can be told.
+    /// Whether the logs are loaded, so that metadata can be published.
     publishes: bool,
     lifecycle: Lifecycle,
     heartbeats: ToController,
     heartbeat_timeout: Span,
     forwarding: ToController,
     creations: VecDeque<Creation>,
-    /// The epoch of the last life, if that ended cleanly: it stands in the marker that is left then.
+    /// The previous incarnation's broker epoch, from the clean shutdown file, if it shut down cleanly.
     clean_since: Option<i64>,
 }
 
 impl KraftMode {
     pub(super) fn new(spec: &BrokerSpec, raft: &RaftSpec) -> Self {
         let is_steady = raft.rules.steady_heartbeats;
-        // KAFKA-14392: so that there is time to ask another controller.
+        // KAFKA-14392: leave time to try another controller.
         let heartbeat_timeout =
             if is_steady { ms(raft.config.heartbeat_interval_ms) } else { raft.config.session_timeout() / 2 };
         Self {
@@ -80,7 +80,7 @@ impl KraftMode {
         }
     }
 
-    /// The process has ended, and this is its next life. Returns whether anything of the metadata log is lost.
+    /// Takes over the durable state of the previous incarnation. Returns whether any of the metadata log was lost.
     pub(super) fn inherit(&mut self, old: Self, loss: Loss, random: &mut Random) -> bool {
         self.raft = old.raft;
         self.clean_since = old.clean_since.filter(|_| loss != Loss::Disk);
@@ -91,7 +91,7 @@ impl KraftMode {
         self.raft.leader_address()
     }
 
-    /// The conversations with the controller go on.
+    /// Advances the heartbeat and forwarding channels.
     fn pump(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
         let controller = self.controller();
         self.heartbeats.pump(ctx, || controller);
@@ -131,13 +131,13 @@ impl KraftMode {
         }
     }
 
-    /// The controller lets the broker go, or it has waited long enough.
+    /// Ends controlled shutdown, after the controller's approval or a timeout.
     fn released(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, remaining: Option<u32>) {
         ctx.observe(Observation::ControlledShutdownEnd { attempt: 1, remaining });
         parts.stop_serving(ctx, None);
     }
 
-    /// The controller's answer to the oldest creation, or none in time.
+    /// Handles the response to the oldest CreateTopics request; `None` means that it timed out.
     fn on_forwarded(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, response: Option<Response>) {
         let Some(Creation { origin, topics, .. }) = self.creations.pop_front() else { return };
         if let Some(origin) = origin {
@@ -168,7 +168,8 @@ impl Coordination for KraftMode {
         self.lifecycle.start(ctx, self.clean_since.take());
     }
 
-    /// The registration is older than the logs: now the parts are told of the cluster, and the controller that the broker is ready.
+    /// Starts publishing metadata and reports readiness to the controller. The broker registered before it loaded its
+    /// logs.
     fn register(&mut self, ctx: &mut Ctx<'_>, _parts: &mut Parts) {
         self.publishes = true;
         self.lifecycle.set_ready(ctx);
@@ -242,7 +243,7 @@ impl Coordination for KraftMode {
         }
     }
 
-    /// Brokers ask controllers, and controllers nobody.
+    /// KRaft controllers never send requests to brokers, so the connection is closed.
     fn on_request(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, origin: Origin, _request: Request) {
         parts.replicas.answers().hang_up(ctx, origin.conn);
     }
@@ -277,7 +278,8 @@ impl Coordination for KraftMode {
         Some(Heard::Something)
     }
 
-    /// Before 3.7 the controller is never told, so the partitions that this broker led there stay without a working leader.
+    /// Before 3.7 the controller is never notified, so the partitions that this broker led in that directory have no
+    /// working leader.
     fn log_dir_failed(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
         if !halt_without_metadata_dir(ctx, parts) && self.failed_dirs.on_failure(ctx, parts) {
             self.lifecycle.heartbeat_now(ctx);
@@ -315,11 +317,11 @@ impl Coordination for KraftMode {
 
 /// Number of the channel for registration and heartbeats.
 const HEARTBEATS: u8 = 3;
-/// Number of the channel for what clients ask of the controller.
+/// Number of the channel for forwarded client requests.
 const FORWARDING: u8 = 4;
-/// `retryTimeoutMs` of the channel for that.
+/// `retryTimeoutMs` of the forwarding channel.
 const FORWARDING_TIMEOUT: Span = Span::from_secs(60);
-/// How long a broker waits to be let go.
+/// Maximum wait for the controller to approve a controlled shutdown.
 const SHUTDOWN_TIMEOUT: Span = Span::from_secs(300);
-/// `cluster.id` in `meta.properties`, which `kafka-storage format` writes on every node of a cluster alike.
+/// `cluster.id` in `meta.properties`, which `kafka-storage format` sets to the same value on every node.
 const CLUSTER_ID: &str = "kraft";

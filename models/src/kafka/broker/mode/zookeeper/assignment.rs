@@ -1,4 +1,4 @@
-//! `AdminUtils.assignReplicasToBrokers`: which brokers hold the partitions of a new topic.
+//! `AdminUtils.assignReplicasToBrokers`: replica assignment for a new topic.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -41,7 +41,7 @@ pub(super) fn assign(
     Some(assignment.collect())
 }
 
-/// `replicaIndex`: the `index`-th follower's place, never the leader's own.
+/// Returns the position of the `index`-th follower, which is never the leader's (`replicaIndex`).
 fn place(leader: usize, shift: usize, index: usize, brokers: usize) -> usize {
     (leader + 1 + (shift + index) % (brokers - 1)) % brokers
 }

@@ -11,7 +11,7 @@ use crate::kafka::protocol::{
 use crate::observation::{ControlRequestKind, Observation};
 use crate::world::Ctx;
 
-/// What the three have in common.
+/// The fields common to the three control requests.
 #[derive(Clone, Copy)]
 struct Stamp {
     request: ControlRequestKind,
@@ -79,12 +79,13 @@ impl ZooKeeperMode {
         parts.replicas.answers().send(ctx, origin, Response::UpdateMetadata { error });
     }
 
-    /// `KafkaApis.isBrokerEpochStale`, then `ReplicaManager.controllerEpoch`, the largest one seen.
+    /// Rejects a request with a stale broker epoch (`KafkaApis.isBrokerEpochStale`) or a controller epoch below the
+    /// highest seen (`ReplicaManager.controllerEpoch`).
     fn fence(&self, ctx: &mut Ctx<'_>, parts: &mut Parts, stamp: Stamp) -> Result<(), ErrorCode> {
         let known_broker_epoch = self.controller.broker_epoch();
         let known_controller_epoch = parts.replicas.controller_epoch();
-        // A larger broker epoch passes: this broker may not have heard of its own registration yet (KIP-380).
-        // Before KIP-380 requests carried none: one that is not looked at stands for it.
+        // A higher broker epoch is accepted: this broker may not have seen its own registration complete yet (KIP-380).
+        // Before KIP-380 requests had no broker epoch, which is modelled by skipping the check.
         let checked = stamp.broker_epoch != UNKNOWN_BROKER_EPOCH && !parts.spec.defects.has(Defect::NoBrokerGeneration);
         let verdict = if checked && stamp.broker_epoch < known_broker_epoch {
             Err(ErrorCode::StaleBrokerEpoch)

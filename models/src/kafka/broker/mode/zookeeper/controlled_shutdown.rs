@@ -1,4 +1,4 @@
-//! `KafkaServer.controlledShutdown`: the controller is found and asked to move this broker's leaderships, several times if need be.
+//! `KafkaServer.controlledShutdown`: finds the controller and asks it to move this broker's leaderships, with retries.
 
 use super::ZooKeeperMode;
 use crate::id::BrokerId;
@@ -14,10 +14,10 @@ use crate::time::Span;
 use crate::world::{Ctx, Timer};
 use crate::zk::protocol::{Op, OpResult, Path};
 
-/// Number of the channel for ControlledShutdown, beside those of the broker's own conversations.
+/// Number of the channel for ControlledShutdown, distinct from the broker's other controller channels.
 const CONTROLLED_SHUTDOWN: u8 = 2;
 
-/// What the thread that shuts down waits for.
+/// The event that the shutdown thread is waiting for.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 enum Step {
     /// `/controller`.
@@ -26,14 +26,14 @@ enum Step {
     FindingBroker(ZkBatch, BrokerId),
     /// The connection to the controller.
     Connecting,
-    /// Its answer.
+    /// The controller's response.
     Asked(u32),
-    /// `controlled.shutdown.retry.backoff.ms`, or its own beginning.
+    /// The end of `controlled.shutdown.retry.backoff.ms`, or the first attempt.
     #[default]
     Pausing,
 }
 
-/// A controlled shutdown under way.
+/// A controlled shutdown in progress.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct ControlledShutdown {
     step: Step,
@@ -44,8 +44,8 @@ pub(super) struct ControlledShutdown {
 }
 
 impl ZooKeeperMode {
-    /// Each attempt asks the controller that the last metadata update named, or else the one of the attempt before. Up to Kafka 2.8
-    /// it is looked up in ZooKeeper, for as long as that takes.
+    /// Starts an attempt with the controller from the last metadata update, or else that of the previous attempt. Up to
+    /// Kafka 2.8 the controller is looked up in ZooKeeper, without a timeout.
     pub(super) fn attempt_controlled_shutdown(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
         let Some(shutdown) = self.shutdown.as_mut().filter(|shutdown| shutdown.step == Step::Pausing) else { return };
         shutdown.attempt += 1;
@@ -63,7 +63,7 @@ impl ZooKeeperMode {
         self.zk.submit(ctx, ZkUser::Broker, vec![Op::GetData { path, watch: false }])
     }
 
-    /// An answer of ZooKeeper. Gives it back if it is for somebody else.
+    /// Handles a ZooKeeper response. Returns it if it belongs to another component.
     pub(super) fn on_shutdown_answer(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -74,7 +74,7 @@ impl ZooKeeperMode {
         let (Step::FindingController(waited) | Step::FindingBroker(waited, _)) = step else { return Some(answer) };
         match answer {
             ZkAnswer::Replies(batch, replies) if batch == waited => self.on_found(ctx, parts, step, replies.first()),
-            // The exception goes up to where it is swallowed: no further attempt.
+            // Kafka swallows the exception further up, so there are no more attempts.
             ZkAnswer::SessionExpired(batch) if batch == waited => self.stop_asking(ctx, parts),
             other => return Some(other),
         }
@@ -97,7 +97,7 @@ impl ZooKeeperMode {
                 self.meet_controller(ctx, parts, id);
                 self.ask_controller(ctx, parts);
             }
-            // Nobody is controller, or it is not registered: the one known from an earlier attempt will do.
+            // There is no controller, or it is not registered: use the one from an earlier attempt.
             _ => self.ask_controller(ctx, parts),
         }
     }
@@ -114,7 +114,7 @@ impl ZooKeeperMode {
         }
     }
 
-    /// Keeps the connection of the attempt before, unless the controller is another one or the connection failed.
+    /// Reuses the previous attempt's connection, unless the controller changed or the connection failed.
     fn meet_controller(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, id: BrokerId) {
         let Some(address) = parts.spec.addresses.get(&id).copied() else { return };
         let Some(shutdown) = &mut self.shutdown else { return };
@@ -142,7 +142,7 @@ impl ZooKeeperMode {
         };
     }
 
-    /// Something happened on a connection that is nobody else's.
+    /// Handles an event on a connection that no other component owns.
     pub(super) fn on_shutdown_conn(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, input: ConnInput) {
         let Some(ControlledShutdown { controller: Some((_, channel)), .. }) = &mut self.shutdown else { return };
         let event = channel.on_input(ctx, input);
@@ -173,8 +173,9 @@ impl ZooKeeperMode {
         }
     }
 
-    /// An attempt ended, with so many leaderships left if the controller told. After the last one, or a success, the broker
-    /// stops ("Proceeding to do an unclean shutdown" is said of the leaderships; the logs are closed cleanly all the same).
+    /// Ends an attempt; `remaining` is the number of leaderships left, if the controller reported it. The broker stops
+    /// after a success or the last attempt. Kafka's "Proceeding to do an unclean shutdown" refers to the leaderships;
+    /// the logs are still closed cleanly.
     fn end_attempt(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, remaining: Option<u32>) {
         let Some(shutdown) = &mut self.shutdown else { return };
         let attempt = shutdown.attempt;

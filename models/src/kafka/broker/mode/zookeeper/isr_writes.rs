@@ -1,10 +1,10 @@
-//! `ZkAlterPartitionManager`: before protocol 2.7 a leader writes the ISR to ZooKeeper itself, one partition after the other, on
-//! condition of the version that it knows, and tells the controller by a notification node.
+//! `ZkAlterPartitionManager`: before protocol 2.7 a leader writes the ISR to ZooKeeper itself, one partition at a time
+//! and conditional on the znode version, then notifies the controller through a notification znode.
 //!
-//! The calling thread blocks meanwhile. Up to Kafka 3.0 it does so with the partition's `leaderIsrUpdateLock` in hand
-//! (`Partition.maybeShrinkIsr`), so that nobody appends to the partition or reads it until ZooKeeper has answered; see
-//! [`Coordination::locked`](crate::kafka::broker::mode::Coordination::locked). Since then (KAFKA-13091) the partition is only in its
-//! pending state.
+//! The calling thread blocks during the write. Up to Kafka 3.0 it holds the partition's `leaderIsrUpdateLock`
+//! (`Partition.maybeShrinkIsr`), which blocks appends and reads until ZooKeeper responds; see
+//! [`Coordination::locked`](crate::kafka::broker::mode::Coordination::locked). In later versions (KAFKA-13091) the
+//! partition is only in a pending state.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -19,14 +19,14 @@ use crate::time::{Instant, Span};
 use crate::world::Ctx;
 use crate::zk::protocol::{CreateMode, Data, Op, OpResult, ZkError};
 
-/// `IsrChangePropagation.CheckIntervalMs`: how often it is looked whether changes are to be told.
+/// `IsrChangePropagation.CheckIntervalMs`: interval between checks for changes to propagate.
 pub(super) const PROPAGATION_CHECK: Span = Span::from_ms(2_500);
-/// `IsrChangePropagation.LingerMs`: changes are told once there was none for this long ...
+/// `IsrChangePropagation.LingerMs`: changes are propagated after this long without a new one.
 const LINGER: Span = Span::from_ms(5_000);
-/// `IsrChangePropagation.MaxDelayMs`: ... or the last time is this long ago.
+/// `IsrChangePropagation.MaxDelayMs`: changes are also propagated this long after the last propagation.
 const MAX_DELAY: Span = Span::from_secs(60);
 
-/// A change with the content that is written for it.
+/// An ISR change and its encoded znode data.
 #[derive(Clone, Debug, Hash)]
 struct Write {
     item: AlterPartitionItem,
@@ -39,21 +39,21 @@ enum Stage {
     #[default]
     Idle,
     Writing(ZkBatch, Write),
-    /// Reading what stands there, after another version was met.
+    /// Reading the znode back after a version conflict.
     Reading(ZkBatch, Write),
 }
 
 type Answered = (AlterPartitionItem, Result<LeaderAndIsr, ErrorCode>);
 
-/// The ISR changes of this broker on their way to ZooKeeper.
+/// This broker's pending ISR writes to ZooKeeper.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct IsrWrites {
-    /// Whether the thread that writes has the partition's lock.
+    /// Whether the writing thread holds the partition's lock.
     locks: bool,
     stage: Stage,
-    /// Their turn comes.
+    /// Writes that have not started.
     queued: VecDeque<Write>,
-    /// `isrChangeSet`: written and not yet told.
+    /// `isrChangeSet`: written but not yet propagated.
     changed: BTreeSet<TopicPartition>,
     /// The notification that is being written.
     telling: Option<(ZkBatch, BTreeSet<TopicPartition>)>,
@@ -61,24 +61,24 @@ pub(super) struct IsrWrites {
     last_propagation: Instant,
 }
 
-/// A change that was answered, in the form of the controller's answer.
+/// The result of an ISR write, in the form of an AlterPartition response.
 pub(super) struct Outcome {
     pub(super) item: AlterPartitionItem,
     pub(super) answer: AlterPartitionResponse,
 }
 
 impl IsrWrites {
-    /// None, as a broker of that release writes them; without a release, as brokers did when this was the way.
+    /// Creates an empty queue. Without a `release`, writes hold the lock, as in the versions that used this protocol.
     pub(super) fn new(release: Option<KafkaRelease>) -> Self {
         Self { locks: release.is_none_or(|release| !release.has("3.1.0")), ..Self::default() }
     }
 
-    /// Whether nothing is under way.
+    /// Returns whether no write is in flight.
     pub(super) fn is_idle(&self) -> bool {
         matches!(self.stage, Stage::Idle)
     }
 
-    /// The partition that is locked, because its ISR is being written.
+    /// Returns the partition that is locked while its ISR is written.
     pub(super) fn locked(&self) -> Option<TopicPartition> {
         match &self.stage {
             Stage::Writing(_, write) | Stage::Reading(_, write) if self.locks => Some(write.item.partition),
@@ -86,7 +86,7 @@ impl IsrWrites {
         }
     }
 
-    /// Writes changes; each with the epoch of the controller that its leader last heard of.
+    /// Writes changes, each with the last controller epoch that its leader saw.
     pub(super) fn write(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -108,7 +108,7 @@ impl IsrWrites {
         self.stage = Stage::Writing(zk.submit(ctx, ZkUser::Broker, vec![op]), write);
     }
 
-    /// An answer of ZooKeeper. Returns what has come of a change once that is known, and goes on with the next one.
+    /// Handles a ZooKeeper response. Once a write has a result, returns it and starts the next write.
     pub(super) fn on_answer(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -130,13 +130,13 @@ impl IsrWrites {
         let (item, result) = match std::mem::take(&mut self.stage) {
             Stage::Writing(expected, write) if expected == batch => match reply {
                 Some(Ok(OpResult::Stat(stat))) => self.succeeded(ctx.now, write, stat.version),
-                // KAFKA-1382: it may be the own write, whose answer was lost.
+                // KAFKA-1382: the conflict may be with this broker's own write, whose response was lost.
                 Some(Err(ZkError::BadVersion)) if !defects.has(Defect::IsrWriteReplyLost) => {
                     let read = Op::GetData { path: znode::partition_state_path(write.item.partition), watch: false };
                     self.stage = Stage::Reading(zk.submit(ctx, ZkUser::Broker, vec![read]), write);
                     return None;
                 }
-                // An exception reaches nobody who would put the state back; the other results say so themselves.
+                // Exceptions count as failures too: in Kafka no handler would restore the state.
                 _ => (write.item, Err(ErrorCode::InvalidUpdateVersion)),
             },
             Stage::Reading(expected, write) if expected == batch => self.compare(ctx.now, write, reply),
@@ -164,7 +164,7 @@ impl IsrWrites {
         (write.item, Ok(LeaderAndIsr { partition_epoch: version, ..write.state }))
     }
 
-    /// `maybePropagateIsrChanges`: tells the controller, when it is time.
+    /// Notifies the controller of ISR changes when due (`maybePropagateIsrChanges`).
     pub(super) fn propagate(&mut self, ctx: &mut Ctx<'_>, zk: &mut impl ZkRequests) {
         let due = self.last_change + LINGER < ctx.now || self.last_propagation + MAX_DELAY < ctx.now;
         if self.changed.is_empty() || self.telling.is_some() || !due {

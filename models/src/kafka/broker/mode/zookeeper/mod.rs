@@ -1,8 +1,8 @@
-//! ZooKeeper mode: the session, the broker's registration, the controller that every broker has in it, and what a broker writes to
-//! ZooKeeper itself (`KafkaServer`).
+//! ZooKeeper mode (`KafkaServer`): the session, the broker's registration, its embedded controller, and its own writes
+//! to ZooKeeper.
 //!
-//! [`startup`] and [`controlled_shutdown`] are the broker's way in and out; [`control`] takes the controller's requests; [`topics`] and
-//! [`isr_writes`] write znodes.
+//! [`startup`] and [`controlled_shutdown`] join and leave the cluster; [`control`] handles the controller's requests;
+//! [`topics`] and [`isr_writes`] write znodes.
 
 mod assignment;
 mod control;
@@ -30,30 +30,30 @@ use crate::kafka::zk_client::{KafkaZkClient, KafkaZkSpec, ZkAnswer, ZkNotice, Zk
 use crate::time::Span;
 use crate::world::{Ctx, Message, Timer};
 
-/// What a broker has in ZooKeeper mode alone.
+/// Broker state specific to ZooKeeper mode.
 #[derive(Clone, Debug, Hash)]
 pub(in crate::kafka::broker) struct ZooKeeperMode {
     zk: KafkaZkClient,
     contact: Contact,
-    /// The session has expired and the controller's event thread has not begun to process that: `reinitialize` waits.
+    /// Set while `reinitialize` waits for the controller's event thread to start processing the session expiry.
     expiring: bool,
     controller: KafkaController,
     topics: TopicCreations,
-    /// In use instead of AlterPartition before protocol 2.7.
+    /// Replaces AlterPartition before protocol 2.7.
     isr_writes: Option<IsrWrites>,
     metrics: Metrics,
     /// SessionState as last reported.
     session_state: u64,
-    /// Set once the broker is to leave.
+    /// Set once controlled shutdown has begun.
     shutdown: Option<ControlledShutdown>,
     closing: Step,
 }
 
-/// What the thread that shuts down waits for, once the logs are closed.
+/// The event that the shutdown thread is waiting for, once the logs are closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Step {
     Nothing,
-    /// The controller's event thread, which without ZooKeeper may never be free.
+    /// The exit of the controller's event thread, which can block forever without ZooKeeper.
     Controller,
     /// The end of the session.
     Session,
@@ -78,7 +78,7 @@ impl ZooKeeperMode {
         }
     }
 
-    /// Calls the controller, with what it reaches.
+    /// Calls the controller with its I/O context.
     fn with_controller(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -119,7 +119,7 @@ impl ZooKeeperMode {
         self.metrics.mark(ctx, metric);
     }
 
-    /// `ZooKeeperClient.reinitialize`, first half: the controller's handler clears its queue for the expiry.
+    /// First half of `ZooKeeperClient.reinitialize`: the controller's handler clears its queue and enqueues the expiry.
     fn on_expired(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
         // Before KAFKA-4229 nothing happened until there was a new session.
         if parts.phase.is_running() && !parts.spec.defects.has(Defect::ResignThenSeeOwnNode) {
@@ -128,8 +128,8 @@ impl ZooKeeperMode {
         self.expiring = true;
     }
 
-    /// `ZooKeeperClientWatcher`, AuthFailed: a dead handle is replaced a second later. KAFKA-13461: a live one, too, and since
-    /// that keeps its session, the broker resigns, and then finds its own id in `/controller`.
+    /// Handles AuthFailed (`ZooKeeperClientWatcher`): a dead handle is reinitialized a second later. With KAFKA-13461 a
+    /// live one is too; it keeps its session, so the broker resigns and then finds its own id in `/controller`.
     fn on_auth_failed(&self, ctx: &mut Ctx<'_>, parts: &Parts) {
         let scheduled = !self.zk.is_alive() || parts.spec.defects.has(Defect::ResignOnAuthEvent);
         if parts.phase.is_running() && !self.expiring && scheduled {
@@ -137,7 +137,7 @@ impl ZooKeeperMode {
         }
     }
 
-    /// Looks for ISR changes to be told, before protocol 2.7, from the start on.
+    /// Schedules the periodic check for ISR changes to propagate (before protocol 2.7).
     fn schedule_isr_propagation(&self, ctx: &mut Ctx<'_>) {
         if self.isr_writes.is_some() {
             ctx.set_timer(PROPAGATION_CHECK, Timer::Kafka(KafkaTimer::Broker(BrokerTimer::IsrChangePropagation)));
@@ -162,7 +162,7 @@ impl ZooKeeperMode {
                 let io = &mut Io { ctx, zk: &mut self.zk, answers: parts.replicas.answers() };
                 self.topics.on_timeout(io, &parts.cache, request);
             }
-            // The broker's own.
+            // The broker handles these itself.
             BrokerTimer::ControllerLookup(_) | BrokerTimer::IsrRetry | BrokerTimer::GroupExpiry => {}
         }
     }
@@ -214,7 +214,7 @@ impl Coordination for ZooKeeperMode {
                 ConnInput::Frame(..) => {}
             }
         } else if parts.phase.is_stopping() {
-            // Only what the end of the session needs is heard.
+            // During shutdown only the ZooKeeper connection is served.
         } else if self.controller.owns(conn) {
             self.with_controller(ctx, parts, |controller, io| controller.on_conn(io, input));
         } else {
@@ -258,7 +258,7 @@ impl Coordination for ZooKeeperMode {
                     controller.on_allocate_producer_ids(io, origin, broker, broker_epoch);
                 });
             }
-            // For controllers in KRaft mode alone.
+            // The remaining requests are for KRaft controllers.
             _ => parts.replicas.answers().hang_up(ctx, origin.conn),
         }
     }
@@ -278,14 +278,14 @@ impl Coordination for ZooKeeperMode {
         Some(Heard::Something)
     }
 
-    /// `ZooKeeperClient.reinitialize`, second half: once the controller's event thread has begun with the expiry, which it may never do,
-    /// a new handle is made.
+    /// Second half of `ZooKeeperClient.reinitialize`: creates a new handle once the controller's event thread has
+    /// started on the expiry, which may never happen.
     fn go_on(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
         if !self.expiring {
             return;
         }
         let running = parts.phase.is_running();
-        // With `zkclient` the new session came by itself, whatever the controller was busy with.
+        // `zkclient` created the new session without waiting for the controller.
         let waits = running && !parts.spec.defects.has(Defect::SoftFailureLateIsrWrite);
         if parts.phase.is_stopping() || waits && !self.controller.expire_started() {
             return;
@@ -301,7 +301,7 @@ impl Coordination for ZooKeeperMode {
         self.zk.submit(ctx, ZkUser::Broker, vec![log_dir_event(parts.spec.id())]);
     }
 
-    /// The one that the last metadata update named, if that listed it as alive.
+    /// Returns the controller named by the last metadata update, if that update listed it as alive.
     fn find_controller(&self, parts: &Parts) -> Option<(BrokerId, Address)> {
         let id = parts.cache.controller().filter(|id| parts.cache.is_alive(*id))?;
         parts.spec.addresses.get(&id).map(|address| (id, *address))
@@ -311,7 +311,7 @@ impl Coordination for ZooKeeperMode {
         self.controller.broker_epoch()
     }
 
-    /// `ZkAdminManager.createTopics`. What the broker misses itself it creates without the controller's leave
+    /// `ZkAdminManager.createTopics`. Any broker may auto-create topics, without involving the controller
     /// (`DefaultAutoTopicCreationManager.createTopicsInZk`).
     fn create_topics(
         &mut self,

@@ -1,4 +1,4 @@
-//! `KafkaServer.startup` as far as it speaks with ZooKeeper, in its order: session, persistent paths, cluster id, and, once the logs are
+//! The ZooKeeper steps of `KafkaServer.startup`, in order: session, persistent paths, cluster id and, once the logs are
 //! loaded, registration and controller.
 
 use super::ZooKeeperMode;
@@ -11,7 +11,7 @@ use crate::kafka::znode;
 use crate::world::{Ctx, Timer};
 use crate::zk::protocol::{CreateMode, Op, OpResult, ZkError};
 
-/// How far contact is made.
+/// Progress of the start-up steps that precede log loading.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Contact {
     None,
@@ -19,7 +19,7 @@ pub(super) enum Contact {
     Connecting {
         deadline: TimerId,
     },
-    /// Creating [`znode::PERSISTENT_PATHS`], one after the other; which one.
+    /// Creating the entry of [`znode::PERSISTENT_PATHS`] with this index.
     MakingPaths(usize),
     ReadingClusterId,
     CreatingClusterId,
@@ -48,7 +48,7 @@ impl ZooKeeperMode {
         }
     }
 
-    /// The answer to a start-up step.
+    /// Handles the response to a start-up step.
     pub(super) fn on_startup_answer(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, answer: ZkAnswer) {
         match answer {
             ZkAnswer::Replies(_, replies) => {
@@ -57,7 +57,8 @@ impl ZooKeeperMode {
             }
             ZkAnswer::Registered(_, Ok(broker_epoch)) => {
                 if parts.open(ctx) {
-                    // The controller may have seen the registration before anything listens here; its sender tries again.
+                    // The controller may have seen the registration before this broker listens; its send thread
+                    // retries.
                     self.with_controller(ctx, parts, |controller, io| controller.startup(io, broker_epoch));
                     self.schedule_isr_propagation(ctx);
                     // Every request restarts the ping interval, so the ping waits for those that create the topics.
@@ -87,7 +88,7 @@ impl ZooKeeperMode {
                 let op = Op::Create { path: znode::CLUSTER_ID.into(), data, mode: CreateMode::Persistent };
                 self.zk.submit(ctx, ZkUser::Broker, vec![op]);
             }
-            // Whoever created it, what stands there counts.
+            // Another broker may have won the race, so read the stored id.
             (Contact::CreatingClusterId, Ok(_) | Err(ZkError::NodeExists)) => self.read_cluster_id(ctx),
             _ => ctx.exit("KeeperException during start-up"),
         }

@@ -18,7 +18,7 @@ use crate::time::Instant;
 use crate::world::In;
 use crate::zk::client::scripted::{Cast, Conduct, ScriptedServer, server_address};
 
-/// Topic creation on a ZooKeeper client. A datagram asks for topics, or updates the metadata.
+/// Test process that runs topic creation on a ZooKeeper client. Datagrams request topics or update the metadata.
 #[derive(Clone, Debug, Hash)]
 struct Creator {
     spec: BrokerSpec,
@@ -92,7 +92,7 @@ fn metadata(partitions: Vec<PartitionLeadership>) -> UpdateMetadataRequest {
 }
 
 #[test]
-fn a_created_topic_is_answered_when_it_has_leaders_or_the_client_waits_no_longer() {
+fn create_topics_completes_when_partitions_have_leaders_or_the_request_times_out() {
     let config = BrokerConfig { broker_id: 5, ..BrokerConfig::default() };
     let spec = BrokerSpec {
         config: config.into(),

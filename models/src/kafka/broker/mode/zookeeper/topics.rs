@@ -1,4 +1,5 @@
-//! `ZkAdminManager.createTopics`: the assignment, the topic's znode, and the wait until the new partitions have leaders.
+//! `ZkAdminManager.createTopics`: assigns replicas, writes the topic's znode, and waits for the new partitions to have
+//! leaders.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,14 +38,14 @@ enum Stage {
 
 #[derive(Clone, Debug, Hash)]
 struct Creation {
-    /// Who waits for the answer: nobody where the broker itself wants them, or a metadata request creates them.
+    /// The client awaiting the response; `None` for internal and auto-created topics.
     origin: Option<Origin>,
     timeout: Span,
     wishes: Vec<Wish>,
     stage: Stage,
 }
 
-/// CreateTopics requests under way.
+/// CreateTopics requests in progress.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct TopicCreations {
     last: u32,
@@ -52,7 +53,8 @@ pub(super) struct TopicCreations {
 }
 
 impl TopicCreations {
-    /// Takes a request; without `origin` nobody wants the answer. Partitions or a replication factor of 0 mean the broker's default.
+    /// Starts a request; without `origin` no response is sent. A partition count or replication factor of 0 selects the
+    /// broker's default.
     #[expect(clippy::too_many_arguments, reason = "the parts of the broker that a creation touches")]
     pub(super) fn create(
         &mut self,
@@ -89,19 +91,19 @@ impl TopicCreations {
             answer(io, origin, &wishes);
             return;
         }
-        // Real brokers learn racks from UpdateMetadata, which carries none here: they are read where they come from.
+        // Real brokers learn racks from UpdateMetadata. The model's has none, so read them from the broker znodes.
         let reads = alive.iter().map(|id| Op::GetData { path: znode::broker_path(*id), watch: false }).collect();
         let stage = Stage::Racks(io.zk.submit(io.ctx, ZkUser::Broker, reads), alive);
         self.last += 1;
         self.creations.insert(self.last, Creation { origin, timeout, wishes, stage });
     }
 
-    /// Whether the topic is being created by this broker.
+    /// Returns whether this broker is creating the topic.
     pub(super) fn is_creating(&self, topic: Topic) -> bool {
         self.creations.values().any(|creation| creation.wishes.iter().any(|wish| wish.topic == topic))
     }
 
-    /// An answer from ZooKeeper.
+    /// Handles a ZooKeeper response.
     pub(super) fn on_answer(&mut self, io: &mut Io<'_, '_>, cache: &MetadataCache, answered: ZkAnswer) {
         let (batch, replies) = match answered {
             ZkAnswer::Replies(batch, replies) => (batch, Some(replies)),
@@ -115,7 +117,7 @@ impl TopicCreations {
         let Some(number) = self.creations.iter().find(|(_, c)| waits(c)).map(|(number, _)| *number) else { return };
         let Some(mut creation) = self.creations.remove(&number) else { return };
         match (replies, &creation.stage) {
-            // An unforeseen exception, `ZooKeeperClientExpiredException`.
+            // An unexpected exception, `ZooKeeperClientExpiredException`.
             (None, _) => {
                 creation.fail_all(ErrorCode::UnknownServerError);
                 answer(io, creation.origin, &creation.wishes);
@@ -138,7 +140,7 @@ impl TopicCreations {
         }
     }
 
-    /// Metadata changed: answers what has leaders now.
+    /// Completes the requests whose partitions all have leaders now.
     pub(super) fn metadata_updated(&mut self, io: &mut Io<'_, '_>, cache: &MetadataCache) {
         let led = |creation: &Creation| {
             matches!(creation.stage, Stage::Leaders(_))
@@ -154,7 +156,7 @@ impl TopicCreations {
         }
     }
 
-    /// The client waits no longer.
+    /// Completes a request that has timed out.
     pub(super) fn on_timeout(&mut self, io: &mut Io<'_, '_>, cache: &MetadataCache, number: u32) {
         let Some(mut creation) = self.creations.remove(&number) else { return };
         for wish in &mut creation.wishes {
@@ -182,7 +184,8 @@ impl Creation {
         }
     }
 
-    /// Assigns replicas and creates the topics' znodes: unfenced, by whoever takes itself for the controller.
+    /// Assigns replicas and creates the topic znodes. The writes are not fenced, so a stale controller can make them
+    /// too.
     fn write(&mut self, io: &mut Io<'_, '_>, brokers: &[(BrokerId, Option<String>)]) {
         let mut ops = Vec::new();
         for wish in self.wishes.iter_mut().filter(|wish| wish.error == ErrorCode::None) {
