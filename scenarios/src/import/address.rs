@@ -1,39 +1,39 @@
-//! Hosts and ports as configuration files name them.
+//! Host and port parsing for configuration files.
 
 /// A host and a port.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Endpoint {
-    /// In lower case; empty for "every interface", and for what a deployment fills in.
+    /// Lower-case host name. Empty for a wildcard address or an unresolved placeholder.
     pub(super) host: String,
     pub(super) port: u16,
 }
 
 impl Endpoint {
-    /// `host`, `host:port` or `[address]:port`; `None` if the port is none.
+    /// Parses `host`, `host:port` or `[address]:port`. Returns `None` if the port is invalid.
     pub(super) fn parse(text: &str, default_port: u16) -> Option<Self> {
         let (host, port) = split_host(text.trim());
         let port = if port.is_empty() { default_port } else { port.parse().ok()? };
         Some(Self { host: normal(host), port })
     }
 
-    /// Whether it names a machine that others can reach.
+    /// Whether the host is reachable from other machines.
     pub(super) fn is_known(&self) -> bool {
         !self.host.is_empty() && !is_local(&self.host)
     }
 }
 
-/// Host names are told apart without regard to case; an address that stands for every interface names nobody.
+/// Normalises a host name to lower case. A wildcard address or a placeholder becomes the empty string.
 pub(super) fn normal(host: &str) -> String {
     let host = host.trim().trim_end_matches('.').to_ascii_lowercase();
     if matches!(host.as_str(), "0.0.0.0" | "::" | "*") || super::source::is_open(&host) { String::new() } else { host }
 }
 
-/// Whether a host name means the machine itself.
+/// Whether the host name is a loopback name or address.
 pub(super) fn is_local(host: &str) -> bool {
     host == "localhost" || host == "::1" || host.starts_with("127.") || host.starts_with("localhost.")
 }
 
-/// Whether two names mean one machine: equal, or one is the other without its domain.
+/// Whether two names refer to the same machine: they are equal, or one is the other's short name.
 pub(super) fn is_same(a: &str, b: &str) -> bool {
     let is_address = |host: &str| host.chars().all(|c| c.is_ascii_digit() || matches!(c, '.' | ':'));
     let without_domain = |long: &str, short: &str| {
@@ -42,7 +42,7 @@ pub(super) fn is_same(a: &str, b: &str) -> bool {
     !a.is_empty() && (a == b || without_domain(a, b) || without_domain(b, a) || is_local(a) && is_local(b))
 }
 
-/// `host` and what follows its colon; brackets enclose IPv6 addresses.
+/// Splits `text` into the host and the part after its colon. IPv6 addresses are in brackets.
 pub(super) fn split_host(text: &str) -> (&str, &str) {
     if let Some((host, rest)) = text.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
         return (host, rest.strip_prefix(':').unwrap_or(rest));

@@ -1,4 +1,4 @@
-//! What Ansible deploys: machines of an inventory, and templates that are filled in for each of them.
+//! Imports an Ansible deployment by rendering its templates for each inventory host.
 
 use core::net::IpAddr;
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,13 +20,13 @@ use super::source::Source;
 use super::{Beside, Findings, Place, jinja, kraft, programs};
 use crate::limits::Limits;
 
-/// How often variables are put into variables.
+/// Maximum number of passes that expand variables within variables.
 const ROUNDS: usize = 4;
-/// Controllers that are no brokers are numbered from 9991 on, as in Confluent's playbooks.
+/// Dedicated controllers are numbered from 9991, as in Confluent's playbooks.
 const FIRST_CONTROLLER: usize = 9990;
-/// Variables that say where Ansible logs in.
+/// Variables that hold the address Ansible connects to.
 const ADDRESSES: [&str; 2] = ["ansible_host", "ansible_ssh_host"];
-/// Interfaces by whose facts templates ask for an address.
+/// Network interfaces whose facts templates use to look up an address.
 const INTERFACES: &[&str] = &[
     "default_ipv4",
     "eth0",
@@ -43,7 +43,7 @@ const INTERFACES: &[&str] = &[
     "enp0s8",
     "bond0",
 ];
-/// What runs on the machines of a group.
+/// The role of the hosts in an inventory group.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Role {
     Broker,
@@ -51,18 +51,19 @@ enum Role {
     Server,
 }
 
-/// Everything that is known of a deployment.
+/// An inventory with its resolved variables and templates.
 pub(super) struct Deployment<'a> {
     inventory: Inventory,
     pub(super) environment: Environment<'static>,
-    /// Variables of each machine, and those of none, where no inventory names any.
+    /// Variables by host. Without inventory hosts there is a single entry with an empty name.
     pub(super) known: BTreeMap<String, Variables>,
-    /// Other names of machines.
+    /// Maps aliases and addresses to canonical host names.
     aliases: BTreeMap<String, String>,
     templates: Files<'a>,
 }
 
-/// The brokers and the ensemble of a deployment; nothing if the files are of none. Tasks count if it `follows` them.
+/// Returns the broker and ZooKeeper configurations of a deployment, or `None` if the files are not an Ansible
+/// deployment. Tasks are evaluated only if `follows` is set.
 pub(super) fn read(
     files: &Files<'_>,
     beside: Beside<'_>,
@@ -107,12 +108,12 @@ impl Deployment<'_> {
         &self.inventory.limits
     }
 
-    /// With the variables that the roles of these files see.
+    /// Creates the deployment with the variables visible to the roles of these files.
     pub(super) fn seen_by(loaded: &Loaded, of_roles: &[&str]) -> Self {
         let (mut inventory, files) = (loaded.inventory.clone(), loaded.variables_for(of_roles));
         let (mut defaults, mut others) = (loaded.directories.clone(), Variables::new());
         for (path, variables) in files {
-            // What follows the folder names a group or a machine.
+            // The path component after the directory is the group or host name.
             let of = |folder: &str| {
                 let rest = path.split(folder).nth(1)?.trim_start_matches('/');
                 let name = rest.split('/').next()?;
@@ -153,7 +154,7 @@ impl Deployment<'_> {
         deployment
     }
 
-    /// Puts variables into variables.
+    /// Expands variables that refer to other variables.
     fn resolve(&mut self) {
         for _ in 0..ROUNDS {
             let shared = self.shared();
@@ -169,7 +170,7 @@ impl Deployment<'_> {
         }
     }
 
-    /// What all machines know of all.
+    /// Returns the variables common to all hosts, such as `groups` and `hostvars`.
     pub(super) fn shared(&self) -> Variables {
         let names = |names: Vec<&str>| names.into_iter().map(Value::from).collect::<Value>();
         let groups = self.inventory.groups.iter().map(|group| group.name.as_str()).chain(["all"]);
@@ -195,7 +196,7 @@ impl Deployment<'_> {
         Value::from_pairs(self.variables(host, shared))
     }
 
-    /// All that a machine knows.
+    /// Returns all variables visible to a host.
     pub(super) fn variables(&self, host: &str, shared: &Variables) -> Variables {
         let mut all = Variables::new();
         if !host.is_empty() {
@@ -211,7 +212,7 @@ impl Deployment<'_> {
         all
     }
 
-    /// The machines that run Kafka, by their groups. Without an inventory one stands for all.
+    /// Returns the Kafka hosts, selected by group name. Without an inventory, returns one unnamed host.
     pub(super) fn nodes(&self) -> Vec<String> {
         let mut hosts = self.hosts(Role::Broker);
         hosts.extend(self.hosts(Role::Controller).into_iter().filter(|host| !hosts.contains(host)).collect::<Vec<_>>());
@@ -222,13 +223,13 @@ impl Deployment<'_> {
         }
     }
 
-    /// The same of ZooKeeper. Where no group is called after it, there are no other machines than those of Kafka.
+    /// Returns the ZooKeeper hosts, or the Kafka hosts if no group is named after ZooKeeper.
     pub(super) fn servers(&self) -> Vec<String> {
         let own = self.hosts(Role::Server);
         if own.is_empty() { self.nodes() } else { own.into_iter().map(str::to_owned).collect() }
     }
 
-    /// The template that was named for a machine of Kafka.
+    /// Selects the template for a Kafka host among those given.
     pub(super) fn template<'t>(&self, host: &str, templates: &'t [File<'t>]) -> Option<&'t File<'t>> {
         let is_broker = host.is_empty() || self.hosts(Role::Broker).contains(&host);
         let (own, other) = if is_broker { ("broker", "controller") } else { ("controller", "broker") };
@@ -236,11 +237,11 @@ impl Deployment<'_> {
         template.or_else(|| templates.iter().find(|(file, _)| !paths::name(file).contains(other))).or(templates.first())
     }
 
-    /// The machines of groups that are called after what runs there.
+    /// Returns the hosts in groups whose name suggests `role`.
     fn hosts(&self, role: Role) -> Vec<&str> {
         let groups: Vec<&str> = self.inventory.groups.iter().map(|group| group.name.as_str()).collect();
         let mut own: Vec<&str> = groups.iter().copied().filter(|name| self::role(name) == Some(role)).collect();
-        // `kafka` may be brokers and servers together.
+        // A `kafka` group may contain both brokers and ZooKeeper servers.
         let named: Vec<&str> = own.iter().copied().filter(|name| name.contains("broker")).collect();
         if role == Role::Broker && !named.is_empty() {
             own = named;
@@ -252,7 +253,7 @@ impl Deployment<'_> {
             }
         }
         if hosts.is_empty() && role == Role::Broker {
-            // Groups may be called after something else, and machines say what runs there: `kafka_id=1`.
+            // If no group name matches, host variables such as `kafka_id=1` identify the brokers.
             let says = |host: &&Host| host.variables.keys().any(|name| is_of_broker(&plain(name)));
             hosts = self.inventory.hosts.iter().filter(says).map(|host| host.name.as_str()).collect();
         }
@@ -293,12 +294,12 @@ impl Deployment<'_> {
         sources
     }
 
-    /// The one name of the machine that an entry of the inventory stands for.
+    /// Returns the canonical host name of an inventory entry.
     fn machine<'n>(&'n self, host: &'n str) -> &'n str {
         self.aliases.get(host).map_or(host, String::as_str)
     }
 
-    /// A template as a machine gets it.
+    /// Renders a template with a host's variables.
     pub(super) fn rendered(&self, (file, text): &(&str, impl AsRef<str>), context: &Value) -> Text {
         let (text, first) = (text.as_ref(), Origin::new(file, 1));
         let limit = |line, what: &str| self.limits().reach(first.at(line), what);
@@ -310,17 +311,17 @@ impl Deployment<'_> {
             limit(1, &Text::limit());
         }
         for line in filled.lines.iter_mut().filter(|line| line.text.trim_end().ends_with('=')) {
-            // Nothing is known of what stands there, rather than that there is nothing.
+            // Keep the placeholder: the value is unknown, not empty.
             let written = text.lines().nth(line.origin.line.saturating_sub(1)).and_then(|it| it.split_once('='));
             line.text.extend(written.map(|(_, value)| value).filter(|value| jinja::is_template(value)));
         }
         filled
     }
 
-    /// An argument of a task with its variables filled in. Those that nobody knows become placeholders.
+    /// Renders a task argument. Undefined variables become placeholders.
     pub(super) fn text(&self, text: &str, context: &Value) -> String {
         let mut text = text.to_owned();
-        // What is filled in may hold further variables.
+        // The result may contain further variables.
         for _ in 0..ROUNDS {
             match jinja::is_template(&text).then(|| self.environment.render_str(&text, context.clone())) {
                 Some(Ok(filled)) => text = filled,
@@ -340,7 +341,7 @@ impl Deployment<'_> {
         filled + rest
     }
 
-    /// The options of a file that lies on a machine.
+    /// Parses the properties of a file on a host.
     fn source(&self, text: &Text, findings: &mut Findings) -> Source {
         let mut text = text.clone();
         text.lines.iter_mut().for_each(|line| line.text = self.named(&line.text).trim_end_matches('\n').to_owned());
@@ -350,7 +351,7 @@ impl Deployment<'_> {
             Some((_, text)) => {
                 (source.end, source.is_standalone) = (text.lines().count().max(1), !text.contains("server."));
             }
-            // A template may list servers that nobody knows here.
+            // A template may list servers that the importer cannot resolve.
             None => source.is_standalone &= text.is_shipped,
         }
         source
@@ -358,12 +359,12 @@ impl Deployment<'_> {
 
     fn filled(&self, template: &File<'_>, context: &Value, findings: &mut Findings) -> Source {
         let mut text = self.rendered(template, context);
-        // A template of which nothing is left is still the file that lacks something.
+        // Even if the template renders as empty, errors about missing properties must point to it.
         text.append(Text::written("#", &Origin::new(template.0, 1)));
         self.source(&text, findings)
     }
 
-    /// A text in which machines have the names that the inventory gives them.
+    /// Replaces host aliases in `text` with their inventory names.
     fn named(&self, text: &str) -> String {
         let (mut named, mut word) = (String::new(), String::new());
         for c in text.chars().chain(['\n']) {
@@ -378,7 +379,7 @@ impl Deployment<'_> {
         named
     }
 
-    /// The settings of a broker for which there is no template: what variables say that are called like options.
+    /// Builds the configuration of a broker without a template, from variables named like broker properties.
     fn told(&self, host: &str, role: Role, index: usize, findings: &mut Findings) -> Source {
         let place = self.inventory.hosts.iter().find(|it| it.name == host);
         let (file, line) = place.map_or(("", 1), |host| (host.file.as_str(), host.line));
@@ -389,7 +390,7 @@ impl Deployment<'_> {
         for (name, value) in variables {
             options(&plain(name), value, &mut |key, value| properties.push(property(key, value)));
         }
-        // `zookeeper=10.0.0.1:2181`, by whatever name.
+        // Matches `zookeeper=10.0.0.1:2181` and similarly named variables.
         let is_list =
             |text: &str| text.split(',').all(|one| self.known.contains_key(one.trim()) || one.contains(":2181"));
         let is_its = |name: &str| {
@@ -444,7 +445,7 @@ impl Deployment<'_> {
             }
         }
         if index == 0 {
-            let text = "no template of `server.properties` is named; brokers have the settings that variables name";
+            let text = "no `server.properties` template was given; broker settings come from Ansible variables";
             findings.assume(Place { file, line }, text);
         }
         Source::new(file, line, properties)
@@ -457,7 +458,7 @@ impl Deployment<'_> {
         let shared = self.shared();
         let mut servers = self.hosts(Role::Server);
         if servers.is_empty() && self.templates.ensembles.len() == 1 {
-            // There are no other machines.
+            // No ZooKeeper group, so ZooKeeper runs on the broker hosts.
             servers = self.hosts(Role::Broker);
         }
         if played.is_whole && !played.servers.is_empty() {
@@ -488,7 +489,7 @@ impl Deployment<'_> {
         let mut listed: Vec<&mut Property> =
             source.properties.iter_mut().filter(|property| property.key.starts_with("server.")).collect();
         if !listed.is_empty() {
-            // Templates may have names of their own for the machines of the inventory.
+            // Templates may use different names for the inventory hosts.
             let is_known = |property: &&mut Property| self.known.contains_key(split_host(property.value.trim()).0);
             if listed.len() == servers.len() && !listed.iter().any(is_known) {
                 for (property, host) in listed.iter_mut().zip(&servers) {
@@ -509,7 +510,7 @@ impl Deployment<'_> {
             let mut source = source.clone();
             match servers[..] {
                 [only] if !is_one => source.machine = Some(self.machine(only).to_owned()),
-                // Whom brokers connect to is its name.
+                // A standalone server takes its name from the brokers' `zookeeper.connect`.
                 [_] if brokers.iter().any(|broker| broker.value("zookeeper.connect").is_some()) => {}
                 _ => source.properties.extend((1..).zip(&servers).map(server)),
             }
@@ -518,13 +519,13 @@ impl Deployment<'_> {
         ensembles.into_iter().map(one).collect()
     }
 
-    /// The release of Kafka on a machine.
+    /// Returns the Kafka version on a host.
     pub(super) fn kafka(&self, host: &str) -> Option<Named> {
         let named = self.release(host, &["kafka"]).and_then(|(version, is_confluent)| {
             let image = if is_confluent { "confluentinc/cp-kafka" } else { "apache/kafka" };
             Image::new(format!("{image}:{version}")).kafka()
         });
-        // Or that of the archive: `.../kafka_2.13-3.6.1.tgz`.
+        // Fall back to the version in the archive name: `.../kafka_2.13-3.6.1.tgz`.
         let archived = || {
             let variables = self.known.get(host).into_iter().flatten();
             let mut names = variables.filter_map(|(_, value)| value.as_str()?.split_once("kafka_2."));
@@ -534,7 +535,7 @@ impl Deployment<'_> {
         named.or_else(archived)
     }
 
-    /// The release that variables name, and whether it is one of Confluent's.
+    /// Returns the version that the variables specify, and whether it is a Confluent Platform version.
     fn release(&self, host: &str, programs: &[&str]) -> Option<(String, bool)> {
         let variables = self.known.get(host).or_else(|| self.known.values().next())?;
         let variables: BTreeMap<String, &Value> = variables.iter().map(|(name, value)| (plain(name), value)).collect();
@@ -556,7 +557,8 @@ impl Deployment<'_> {
     }
 }
 
-/// The servers that form an ensemble each: all, unless brokers are told different ones, and some of them the same.
+/// Groups servers into ensembles. There is one ensemble, unless the brokers' `zookeeper.connect` lists split the
+/// servers into disjoint sets and some brokers share a list.
 fn ensembles<'a>(servers: &[&'a str], brokers: &[Source]) -> Vec<Vec<&'a str>> {
     let told = |broker: &Source| -> Vec<&'a str> {
         let connect = broker.value("zookeeper.connect").unwrap_or_default();
@@ -568,12 +570,12 @@ fn ensembles<'a>(servers: &[&'a str], brokers: &[Source]) -> Vec<Vec<&'a str>> {
     distinct.sort();
     distinct.dedup();
     let is_apart = distinct.iter().map(Vec::len).sum::<usize>() == servers.len() && !distinct.contains(&Vec::new());
-    // Each broker may be told the server beside it.
+    // If no list is shared, each broker may simply connect to its local server.
     let is_shared = distinct.len() < lists.len();
     if is_apart && is_shared && distinct.len() > 1 { distinct } else { vec![servers.to_vec()] }
 }
 
-/// A variable's name in small letters with `_` between words, whichever way it is written.
+/// Converts a variable name to snake case.
 fn plain(name: &str) -> String {
     let mut plain = String::new();
     for c in name.chars() {
@@ -587,12 +589,12 @@ fn plain(name: &str) -> String {
     plain
 }
 
-/// Whether a machine's variable says that a broker runs there.
+/// Whether a host variable's name suggests that the host runs a broker.
 fn is_of_broker(name: &str) -> bool {
     name.starts_with("kafka") || name.starts_with("broker")
 }
 
-/// What a group's machines run, by its name.
+/// Infers the role of a group's hosts from the group name.
 fn role(name: &str) -> Option<Role> {
     let name = name.to_lowercase();
     let has = |words: &[&str]| words.iter().any(|word| name.contains(word));
@@ -608,7 +610,7 @@ fn role(name: &str) -> Option<Role> {
     }
 }
 
-/// What Ansible finds out of a machine: each address is its name here.
+/// Returns the facts that Ansible would gather on a host. Every address is represented by the host name.
 fn facts(host: &str) -> Variables {
     let address = || Value::from_pairs([("address", host)]);
     let interface = || {
@@ -630,9 +632,9 @@ fn facts(host: &str) -> Variables {
     variables
 }
 
-/// Names and addresses by which machines are called besides: each that one machine has alone.
+/// Maps each name or address that belongs to exactly one machine to that machine's canonical name.
 fn aliases(known: &BTreeMap<String, Variables>) -> BTreeMap<String, String> {
-    // Entries that Ansible reaches in the same way are one machine, with a name for each thing that runs there.
+    // Entries with the same SSH address and port are one machine, listed once per service.
     let machine = |host: &'_ String| {
         let way = way_to(&known[host]);
         let first = known.iter().find(|(_, other)| way.is_some() && way_to(other) == way);
@@ -658,15 +660,15 @@ fn aliases(known: &BTreeMap<String, Variables>) -> BTreeMap<String, String> {
     aliases
 }
 
-/// Address and port at which Ansible logs in, if the inventory names a machine by them.
+/// Returns the address and port that Ansible connects to, if the inventory gives a real IP address.
 fn way_to(variables: &Variables) -> Option<(&str, Option<&Value>)> {
     let address = ADDRESSES.iter().find_map(|name| variables.get(*name)?.as_str())?;
     let port = ["ansible_port", "ansible_ssh_port"].iter().find_map(|name| variables.get(*name));
-    // Placeholders such as `x.x.x.x` are alike for machines that are not.
+    // Different machines may share a placeholder such as `x.x.x.x`.
     (address.parse::<IpAddr>().is_ok_and(|it| !it.is_loopback() && !it.is_unspecified())).then_some((address, port))
 }
 
-/// A variable's value with others put in; as it is where they are not known.
+/// Expands the variables in `value`. Leaves it unchanged if they are undefined.
 pub(super) fn resolved(environment: &Environment<'_>, value: &Value, context: &Value) -> Value {
     match value.kind() {
         ValueKind::String => {
@@ -696,7 +698,7 @@ pub(super) fn resolved(environment: &Environment<'_>, value: &Value, context: &V
     }
 }
 
-/// Options of a broker that a variable holds: `kafka_num_partitions`, or a map that has options as its keys.
+/// Extracts broker properties from a variable such as `kafka_num_partitions`, or from a map of properties.
 fn options(name: &str, value: &Value, add: &mut dyn FnMut(&str, String)) {
     if value.kind() == ValueKind::Map {
         for key in value.try_iter().into_iter().flatten() {
@@ -719,7 +721,7 @@ fn options(name: &str, value: &Value, add: &mut dyn FnMut(&str, String)) {
     }
 }
 
-/// The same of a ZooKeeper server: `zookeeper_tick_time`, or a map with `tickTime`.
+/// Extracts ZooKeeper timing properties from a variable such as `zookeeper_tick_time`, or from a map with `tickTime`.
 fn limits(name: &str, value: &Value, add: &mut dyn FnMut(&str, String)) {
     if value.kind() == ValueKind::Map {
         for key in value.try_iter().into_iter().flatten().filter(|_| name.contains("zookeeper") || name.contains("zk"))

@@ -1,4 +1,4 @@
-//! Which files Ansible reads for a deployment: inventories, and variables wherever they may stand.
+//! Finds and loads the inventories and variable files of an Ansible deployment.
 
 use std::collections::BTreeMap;
 
@@ -10,15 +10,16 @@ use crate::experiments::document::as_meant;
 use crate::limits::Limits;
 use crate::yaml::node::{self, Node, Value as Held};
 
-/// Most roles that are followed from those of the templates.
+/// Maximum number of roles to follow, starting from the templates' roles.
 const MAX_ROLES: usize = 32;
 
-/// Whether a file holds variables by where it lies: those files need no ending.
+/// Whether the path marks a variables file. Such files need no extension.
 pub(super) fn is_variables(file: &str) -> bool {
     ["group_vars/", "host_vars/"].iter().any(|folder| file.contains(folder))
 }
 
-/// Whether a document is of Ansible: an inventory, a playbook, or variables, of which nothing tells more than that it is nothing else.
+/// Whether a document belongs to Ansible: an inventory, a playbook or a variables file. Any map that is not recognised
+/// as another format counts as variables.
 pub(super) fn is_its(node: &Node) -> bool {
     match &node.value {
         Held::Map(entries) => {
@@ -30,31 +31,31 @@ pub(super) fn is_its(node: &Node) -> bool {
     }
 }
 
-/// Whether a text holds plays.
+/// Whether the text is a playbook.
 pub(super) fn is_playbook(text: &str) -> bool {
     node::documents(text).is_ok_and(|documents| documents.iter().flat_map(Node::items).any(is_play))
 }
 
-/// Whether an item of a list is a play, or names a file with more of them.
+/// Whether a list item is a play or imports another playbook.
 pub(super) fn is_play(item: &Node) -> bool {
     item.get("hosts").is_some()
         || tasks::module(item, &["import_playbook"]).is_some()
         || item.entries().len() == 1 && item.get("include").is_some()
 }
 
-/// Machines and variables as the files have them.
+/// Hosts and variables as loaded from the files, before expansion.
 #[derive(Default)]
 pub(super) struct Loaded {
     pub(super) inventory: Inventory,
-    /// By the path of their file: those that lie where Ansible looks.
+    /// Variables found in Ansible's default locations, by file path.
     found: Vec<(String, Variables)>,
-    /// Those that were named, which go before all others.
+    /// Variables from explicitly given files, which take precedence over the others.
     named: Vec<(String, Variables)>,
-    /// Those that are no YAML, each with the line and the cause.
+    /// Files that are not valid YAML, each with the line and the error.
     unread: BTreeMap<String, (usize, String)>,
-    /// What tasks have set, by machine. That goes before what any file says.
+    /// Facts set by tasks, by host. They take precedence over all files.
     pub(super) facts: BTreeMap<String, Variables>,
-    /// The playbooks and the files of tasks that were named.
+    /// Playbooks and task files that were given explicitly.
     pub(super) playbooks: Vec<(String, Node)>,
     /// Ansible's `playbook_dir` and `inventory_dir`.
     pub(super) directories: Variables,
@@ -69,7 +70,7 @@ pub(super) fn directory(file: &str) -> minijinja::Value {
 }
 
 impl Loaded {
-    /// Reads the files that are named and those that go with them.
+    /// Loads the given files and the variable files that belong to them.
     pub(super) fn read(files: &Files<'_>, beside: Beside<'_>, findings: &mut Findings) -> Self {
         let mut loaded = Self::default();
         let (mut inventories, mut of_plays) = (Vec::new(), Vec::new());
@@ -113,12 +114,12 @@ impl Loaded {
         &self.inventory.limits
     }
 
-    /// Whether the files tell of a deployment.
+    /// Whether the files describe a deployment.
     pub(super) fn is_deployment(&self, has_templates: bool) -> bool {
         !self.inventory.hosts.is_empty() || has_templates && !(self.found.is_empty() && self.named.is_empty())
     }
 
-    /// Says which files were read that nobody named, and which could not be.
+    /// Reports the files that were loaded implicitly and those that could not be parsed.
     pub(super) fn tell(&self, findings: &mut Findings) {
         for (file, (line, why)) in &self.unread {
             findings.assume(Place { file, line: *line }, format!("skipping the variables in this file: {why}"));
@@ -127,17 +128,17 @@ impl Loaded {
             self.found.iter().filter(|(_, all)| !all.is_empty()).map(|(path, _)| path.as_str()).collect();
         names.dedup();
         if let Some(file) = names.first() {
-            let text = format!("variables of {} are included, as Ansible would", names.join(", "));
+            let text = format!("also reading variables from {}, as Ansible would", names.join(", "));
             findings.assume(Place { file, line: 1 }, text);
         }
     }
 
-    /// Reads the variables of the role that a file is of; whether any are new.
+    /// Loads the variables of the role that `file` belongs to. Returns whether any are new.
     pub(super) fn add_role(&mut self, file: &str, beside: Beside<'_>) -> bool {
         self.add(&of_roles(&[file], beside, self.limits()), beside)
     }
 
-    /// The same of the files that a play names.
+    /// Loads a play's `vars_files`. Returns whether any variables changed.
     pub(super) fn add_play(&mut self, file: &str, play: &Node, beside: Beside<'_>) -> bool {
         let mut names = Vec::new();
         play.get("vars_files").into_iter().for_each(|list| list.scalars(&mut names));
@@ -166,7 +167,8 @@ impl Loaded {
         }
     }
 
-    /// All variables as some templates see them; later ones go before earlier ones. Two roles may use one name, and each sees its own.
+    /// Returns the variables visible to `templates`, in increasing precedence. If two roles define the same name, each
+    /// sees its own value.
     pub(super) fn variables_for(&self, templates: &[&str]) -> Vec<(String, Variables)> {
         let folders = |file: &&str| ["../defaults/", "../vars/"].map(|folder| path(file, folder));
         let own: Vec<String> = templates.iter().flat_map(folders).collect();
@@ -178,17 +180,17 @@ impl Loaded {
     }
 }
 
-/// The path of `name` as seen from a file.
+/// Resolves `name` relative to the file `of`.
 pub(super) fn path(of: &str, name: &str) -> String {
     project::normal(&project::beside_of(of, name))
 }
 
-/// What a file holds; nothing if there is none, or if it is no YAML, as one that Ansible Vault has encrypted.
+/// Parses a YAML file. Returns no documents if it is missing or is not YAML (encrypted by Ansible Vault, for example).
 fn documents(path: &str, beside: Beside<'_>) -> Vec<Node> {
     beside(path).and_then(|text| node::documents(&text).ok()).unwrap_or_default()
 }
 
-/// Where variables of groups and machines may stand.
+/// Returns the candidate paths of group and host variables.
 fn of_inventory(inventory: &Inventory, files: &[&str]) -> Vec<String> {
     let mut paths = Vec::new();
     for of in files {
@@ -203,9 +205,9 @@ fn of_inventory(inventory: &Inventory, files: &[&str]) -> Vec<String> {
     paths
 }
 
-/// Where variables of the roles of templates may stand, and of the roles that these depend on or include.
+/// Returns the candidate paths of the variables of the templates' roles, and of the roles they depend on or include.
 fn of_roles(templates: &[&str], beside: Beside<'_>, limits: &Limits<Origin>) -> Vec<String> {
-    // A role is known by a file in one of its folders.
+    // A role is identified by a file in one of its directories.
     let mut roles: Vec<String> = templates.iter().map(|of| path(of, "../meta/main")).collect();
     let mut paths = Vec::new();
     for index in 0..MAX_ROLES {
@@ -229,7 +231,7 @@ fn of_roles(templates: &[&str], beside: Beside<'_>, limits: &Limits<Origin>) -> 
     paths
 }
 
-/// Variables of a file, or of the plays of a playbook.
+/// Returns the variables in a variables file, or in the plays of a playbook.
 fn all_variables(node: &Node) -> Variables {
     let Held::List(plays) = &node.value else { return inventory::variables(node) };
     plays.iter().filter_map(|play| play.get("vars")).flat_map(inventory::variables).collect()

@@ -1,4 +1,4 @@
-//! Inventories and templates of Ansible, as an operator names them.
+//! Tests for importing Ansible inventories and templates.
 
 use super::{Answers, Files, ImportedCluster, Kind, clusters, kind};
 
@@ -28,7 +28,7 @@ zookeeper.connect={% for host in groups['zookeeper'] %}{{ hostvars[host].ansible
 default.replication.factor={{ [replicas, groups.kafka | length] | min }}
 ";
 
-/// Reads files as they were named, beside which others lie.
+/// Imports `files`. `others` are neighbouring files that the importer may look up.
 fn read(files: &[(&str, &str)], others: &[(&str, &str)]) -> Result<ImportedCluster, Vec<String>> {
     let of = |wanted: Kind| -> Vec<(&str, &str)> {
         files.iter().copied().filter(|(file, text)| kind(file, text) == Some(wanted)).collect()
@@ -43,7 +43,7 @@ fn read(files: &[(&str, &str)], others: &[(&str, &str)]) -> Result<ImportedClust
     Ok(imported.clusters.remove(0).1)
 }
 
-/// Brokers with their machines and sites, the servers, and the replicas.
+/// Summarises brokers (with host and site), ZooKeeper servers, replication factor and version.
 fn shape(imported: &ImportedCluster) -> String {
     let host = |id| format!("{}@{}", imported.topology.host_name(id), imported.topology.site_name_of(id));
     let kafka = &imported.cluster.kafka;
@@ -61,16 +61,16 @@ fn templates_are_filled_in_for_each_machine_of_an_inventory() {
     let expected = "11 log1@a, 12 log2@b, 13 log3@b | zoo1 zoo2 zoo3 | 3 | 2.8.1";
     let found = read(&[inventory, template], &[defaults]).unwrap();
     assert_eq!(shape(&found), expected);
-    assert_eq!(found.assumptions.iter().filter(|it| it.text.contains("defaults/main.yml are included")).count(), 1);
+    assert_eq!(found.assumptions.iter().filter(|it| it.text.contains("defaults/main.yml, as Ansible")).count(), 1);
     assert_eq!(shape(&read(&[template, defaults, inventory], &[]).unwrap()), expected);
-    // The machines' variables lie beside the inventory.
+    // Group variables are next to the inventory.
     let group = ("prod/group_vars/kafka.yml", "replicas: 2\nport: '{{ base + 92 }}'\nbase: 9000\n");
     let found = read(&[inventory, template], &[group, defaults]).unwrap();
     assert_eq!(shape(&found), expected.replace("| 3 |", "| 2 |"));
 }
 
 #[test]
-fn an_inventory_tells_the_machines_without_any_template() {
+fn an_inventory_alone_defines_the_hosts() {
     let yaml = "all: {vars: {ansible_user: me}}\n\
                 zookeeper: {hosts: {z1: , z2: , z3: }}\n\
                 kafka_broker:\n  vars: {kafka_broker_custom_properties: {default.replication.factor: 3}}\n  \
@@ -103,7 +103,7 @@ fn clusters_of_one_inventory_stay_apart() {
 }
 
 #[test]
-fn what_is_no_deployment_is_not_taken_for_one() {
+fn other_yaml_is_not_mistaken_for_a_deployment() {
     for (text, expected) in
         [("a: 1\n", Kind::Deployment), ("services: {}\n", Kind::Description), ("# a\n", Kind::Description)]
     {
@@ -129,7 +129,7 @@ fn a_template_may_have_names_of_its_own_for_the_machines() {
 }
 
 #[test]
-fn without_machines_of_their_own_servers_run_beside_brokers() {
+fn zookeeper_runs_on_broker_hosts_if_it_has_no_group() {
     let inventory = ("hosts", "[one]\n10.0.0.1\n[two]\n10.0.0.2\n");
     let broker = ("server.properties.j2", "broker.id={{ id }}\nzookeeper.connect=zoo1:2181,zoo2:2181\n");
     let zoo = (
@@ -141,7 +141,7 @@ fn without_machines_of_their_own_servers_run_beside_brokers() {
 }
 
 #[test]
-fn machines_may_say_themselves_that_brokers_run_there() {
+fn host_variables_can_identify_brokers() {
     let inventory = ("hosts", "[streaming]\na kafka_id=4\nb kafka_id=5\n[analytics]\nc es_master=true\n");
     let template = ("server.properties.j2", "broker.id={{ kafka_id }}\nzookeeper.connect=zookeeper.connect=zoo:2181\n");
     let imported = read(&[inventory, template], &[]).unwrap();
@@ -151,7 +151,7 @@ fn machines_may_say_themselves_that_brokers_run_there() {
 }
 
 #[test]
-fn a_template_may_be_nothing_but_others() {
+fn a_template_may_consist_only_of_includes() {
     let template = ("roles/kafka/templates/server.properties.j2", "{% include 'base.j2' %}\n");
     let base = "broker.id=7\n{% for key, value in settings.items() %}\n{{ key }}={{ value }}\n{% endfor %}\n";
     let others = [
@@ -167,7 +167,7 @@ fn a_template_may_be_nothing_but_others() {
 }
 
 #[test]
-fn other_brokers_are_none_of_kafkas() {
+fn brokers_of_other_products_are_ignored() {
     let inventory = ("hosts", "[kafka_brokers]\na\nb\n[rocketmq_broker]\nc\n");
     let template = (
         "server.properties.j2",
@@ -185,7 +185,7 @@ fn an_inventory_may_still_be_empty() {
 }
 
 #[test]
-fn what_a_template_cannot_know_is_left_to_the_deployment() {
+fn unresolvable_template_values_become_placeholders() {
     let template = "broker.id={{ id }}\n{% set all = [] %}\n{% for host in groups.zookeeper %}\n{% set _ = all.append(host | strange) %}\n\
                     {% endfor %}\nzookeeper.connect={{ all | join(',') }}\n";
     let inventory = ("hosts", "[zookeeper]\nzoo\n[kafka]\na id=1\nb id=2\n");

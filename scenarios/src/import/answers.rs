@@ -1,4 +1,4 @@
-//! What files leave open, answered by whoever imports them.
+//! User-supplied values for settings that the imported files do not determine.
 
 use std::fmt;
 
@@ -9,51 +9,52 @@ use models::zk::release::ZooKeeperRelease;
 
 use crate::cluster::FIXED;
 
-/// Answers to what the files leave open. The default leaves it to assumptions, each of which is told.
+/// Values for settings that the files do not determine. For each one left unset, the importer makes an assumption and
+/// reports it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Answers {
-    /// How many brokers there are: further ones have the settings of the last file.
+    /// Number of brokers. Additional brokers copy the settings of the last file.
     pub brokers: Option<u16>,
-    /// What runs on the brokers.
+    /// Kafka version.
     pub kafka: Option<Version<AnyKafka>>,
-    /// What runs on the ZooKeeper servers.
+    /// ZooKeeper version.
     pub zookeeper: Option<Version<ZooKeeperRelease>>,
-    /// Replicas of each partition.
+    /// Replication factor of every topic.
     pub replication_factor: Option<u16>,
-    /// What makes a site.
+    /// Rule that assigns hosts to sites.
     pub sites: Sites,
-    /// One-way delay between sites.
+    /// One-way latency between sites.
     pub wan_delay: Option<Span>,
-    /// Shortest and longest time that a restarted broker takes to start.
+    /// Minimum and maximum start-up time of a restarted broker.
     pub broker_start_up: Option<(Span, Span)>,
 }
 
-/// A release of Kafka, whose mode the files decide on.
+/// A Kafka version. The imported files determine whether it runs in ZooKeeper or KRaft mode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AnyKafka {
-    /// One that is known in ZooKeeper mode only.
+    /// A version that is simulated in ZooKeeper mode only.
     ZooKeeper(KafkaRelease),
-    /// One that is known in both.
+    /// A version that is simulated in both modes.
     Either(KafkaRelease, KraftRelease),
-    /// One that has KRaft mode only.
+    /// A version that supports only KRaft mode.
     Kraft(KraftRelease),
 }
 
 impl AnyKafka {
-    /// The release of that name; `3.9` is the last one of its line.
+    /// Parses a version. `3.9` means the latest 3.9.x.
     ///
     /// # Errors
-    /// A phrase that says what would be valid.
+    /// Returns a description of the valid values.
     pub fn parse(text: &str) -> Result<Self, String> {
         match (KafkaRelease::parse(text), KraftRelease::parse(text)) {
             (Ok(release), Err(_)) => Ok(Self::ZooKeeper(release)),
             (Ok(old), Ok(new)) => Ok(Self::Either(old, new)),
             (Err(_), Ok(release)) => Ok(Self::Kraft(release)),
-            (Err(_), Err(_)) => Err("a release of Kafka from 0.11.0 to 4.4, such as 2.8 or 4.4.0".to_owned()),
+            (Err(_), Err(_)) => Err("a Kafka version from 0.11.0 to 4.4, such as 2.8 or 4.4.0".to_owned()),
         }
     }
 
-    /// It in ZooKeeper mode, if it has that.
+    /// Returns this version in ZooKeeper mode, if it supports that mode.
     pub fn with_zookeeper(self) -> Option<KafkaRelease> {
         match self {
             Self::ZooKeeper(release) | Self::Either(release, _) => Some(release),
@@ -61,7 +62,7 @@ impl AnyKafka {
         }
     }
 
-    /// It in KRaft mode, if that is known of it.
+    /// Returns this version in KRaft mode, if that is simulated.
     pub fn in_kraft(self) -> Option<KraftRelease> {
         match self {
             Self::Kraft(release) | Self::Either(_, release) => Some(release),
@@ -79,20 +80,20 @@ impl fmt::Display for AnyKafka {
     }
 }
 
-/// What runs: a release with its defaults and its known defects, or the last one with every known defect repaired.
+/// A released version with its defaults and known bugs, or the latest version with every known bug fixed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Version<R> {
-    /// That release.
+    /// A released version.
     Release(R),
-    /// `fixed`.
+    /// `fixed`: idealised, with no known bugs.
     Fixed,
 }
 
 impl<R: Copy> Version<R> {
-    /// Reads `fixed`, or a release as `release` reads it.
+    /// Parses `fixed`, or a version using `release`.
     ///
     /// # Errors
-    /// A phrase that says what would be valid.
+    /// Returns a description of the valid values.
     pub fn parse(text: &str, release: impl Fn(&str) -> Result<R, String>) -> Result<Self, String> {
         if text == FIXED {
             return Ok(Self::Fixed);
@@ -100,14 +101,14 @@ impl<R: Copy> Version<R> {
         release(text).map(Self::Release).map_err(|valid| format!("expected {valid}, or {FIXED}"))
     }
 
-    /// The release, if it is one.
+    /// Returns the released version, or `None` for `fixed`.
     pub fn release(self) -> Option<R> {
         if let Self::Release(release) = self { Some(release) } else { None }
     }
 }
 
 impl Version<AnyKafka> {
-    /// The same in the mode that `mode` looks for; nothing if the release is not known in it.
+    /// Converts the version with `mode`. Returns `None` if the version is not simulated in that mode.
     pub(super) fn in_mode<R>(self, mode: impl Fn(AnyKafka) -> Option<R>) -> Option<Version<R>> {
         match self {
             Self::Release(release) => mode(release).map(Version::Release),
@@ -125,25 +126,25 @@ impl<R: fmt::Display> fmt::Display for Version<R> {
     }
 }
 
-/// What makes a site of some machines.
+/// Rule that assigns hosts to sites.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Sites {
-    /// `broker.rack`; one site if no broker has any.
+    /// One site per `broker.rack`, or a single site if no broker has a rack.
     #[default]
     Rack,
-    /// Each machine is a site of its own.
+    /// One site per host.
     Host,
-    /// The first 24 bits of the machine's address.
+    /// One site per /24 subnet.
     Subnet,
-    /// So many sites, over which brokers and servers are spread evenly in their order.
+    /// This many sites, with brokers and ZooKeeper servers spread evenly over them in order.
     Spread(u16),
 }
 
 impl Sites {
-    /// Reads `rack`, `host`, `subnet` or a number.
+    /// Parses `rack`, `host`, `subnet` or a number.
     ///
     /// # Errors
-    /// A phrase that says what would be valid.
+    /// Returns a description of the valid values.
     pub fn parse(text: &str) -> Result<Self, String> {
         match text {
             "rack" => Ok(Self::Rack),

@@ -1,4 +1,4 @@
-//! Images that are built of files here: what their Dockerfile says of a service.
+//! Images built from a local Dockerfile, and what the Dockerfile implies for the service.
 
 use super::compose::environment;
 use super::dockerfile::Dockerfile;
@@ -8,14 +8,14 @@ use super::variables::{self, Variables, fill};
 use super::{Beside, programs};
 use crate::yaml::node::Node;
 
-/// A Dockerfile, and the folder from which it copies.
+/// A Dockerfile and its build context directory.
 pub(super) struct Built {
     folder: String,
     pub(super) file: Dockerfile,
 }
 
 impl Built {
-    /// The one of a service. `build` says where it is; that of an image of one's own may lie beside the description.
+    /// Finds a service's Dockerfile through `build`. For a custom image, it may also be next to the Compose file.
     pub(super) fn find(layers: &[&Node], image: &Image, variables: &Variables, beside: Beside<'_>) -> Option<Self> {
         let build = layers.iter().find_map(|node| node.get("build"));
         let text = |field: &str| build.and_then(|build| build.text(field)).map(|text| fill(text, variables));
@@ -29,17 +29,17 @@ impl Built {
         let arguments = build.and_then(|build| build.get("args")).map(|node| environment(node, variables));
         let text = beside(&normal(&format!("{folder}/{name}")))?;
         let file = Dockerfile::read(&text, &variables::of(&arguments.unwrap_or_default()));
-        // Whatever else is built there.
+        // Ignore a neighbouring Dockerfile that builds something unrelated.
         (build.is_some() || text.to_lowercase().contains("kafka")).then_some(Self { folder, file })
     }
 
-    /// The image that it begins with, if a broker or a ZooKeeper server runs in that.
+    /// Returns the base image, if it is a Kafka or ZooKeeper image.
     pub(super) fn base(&self) -> Option<Image> {
         let base = Image::new(self.file.base.clone());
         (base.is_kafka() || base.is_apaches() || base.is_zookeeper()).then_some(base)
     }
 
-    /// A file that the process sees at a path: its name here, and its text.
+    /// Returns the local name and the contents of the file at `path` in the image.
     pub(super) fn inside(&self, path: &str, beside: Beside<'_>) -> Option<(String, String)> {
         let name = normal(&format!("{}/{}", self.folder, self.file.origin(path)?));
         let text = beside(&name)?;

@@ -1,23 +1,23 @@
-//! What the command of a container says: the program that it starts, and how a shell configures that.
+//! Analyses a container's command: the program that it starts and the settings that its shell applies.
 
 use super::variables::{self, fill};
 use super::written::MOST;
 
-/// What starts a server, whatever a shell does before.
+/// Programs that start a server, wherever they appear in a command.
 const SERVERS: &[&str] = &[
     "kafka-server-start",
     "zookeeper-server-start",
     "zkServer",
     "start-zookeeper",
-    // The images' own programs.
+    // Entry points of common images.
     "/etc/confluent/docker/run",
     "start-kafka",
     "docker-entrypoint.sh start",
     "/run.sh",
 ];
-/// What starts a ZooKeeper server: Kafka's own script, ZooKeeper's, and that of Kubernetes' tutorial.
+/// Scripts that start ZooKeeper: from Kafka, from ZooKeeper and from the Kubernetes tutorial.
 const ZOOKEEPERS: &[&str] = &["zookeeper-server-start", "zkServer", "start-zookeeper"];
-/// What kind of program a container runs that is no server.
+/// Kafka programs that are not servers.
 const TOOLS: &[&str] = &[
     "kafka-topics",
     "kafka-ready",
@@ -29,32 +29,32 @@ const TOOLS: &[&str] = &[
     "connect-standalone",
 ];
 
-/// Whether a server is started.
+/// Whether the command starts a broker or a ZooKeeper server.
 pub(super) fn starts_server(command: &str) -> bool {
     SERVERS.iter().any(|program| command.contains(program))
 }
 
-/// Whether a ZooKeeper server is started.
+/// Whether the command starts a ZooKeeper server.
 pub(super) fn starts_zookeeper(command: &str) -> bool {
     ZOOKEEPERS.iter().any(|program| command.contains(program))
 }
 
-/// The same without a broker beside it.
+/// Whether the command starts a ZooKeeper server and no broker.
 pub(super) fn starts_zookeeper_alone(command: &str) -> bool {
     starts_zookeeper(command) && !command.contains("kafka-server-start")
 }
 
-/// Whether one of Kafka's tools runs.
+/// Whether the command runs one of Kafka's tools.
 pub(super) fn runs_tool(command: &str) -> bool {
     TOOLS.iter().any(|tool| command.contains(tool))
 }
 
-/// Whether nothing runs but a shell, for somebody to type in.
+/// Whether the command is just an interactive shell.
 pub(super) fn is_shell(command: &str) -> bool {
     matches!(command.trim().trim_start_matches("/bin/"), "bash" | "sh")
 }
 
-/// Names and values behind `--override`.
+/// Returns the names and values given with `--override`.
 pub(super) fn overrides(command: &str) -> impl Iterator<Item = (String, String)> {
     let options = command.split("--override").skip(1).take(MOST).filter_map(|rest| rest.split_whitespace().next());
     let unquoted = |text: &str| text.trim_matches(['"', '\'']).to_owned();
@@ -75,7 +75,7 @@ pub(super) fn assign(environment: &mut Vec<(String, String, usize)>, command: &s
     }
 }
 
-/// The words of a command; an expansion such as `$((${HOSTNAME##*-} + 1))` does not end at its spaces.
+/// Splits a command into words, keeping expansions such as `$((${HOSTNAME##*-} + 1))` together.
 fn words(command: &str) -> Vec<&str> {
     let (mut depth, mut begin, mut words) = (0_usize, 0, Vec::new());
     for (at, c) in command.char_indices() {
@@ -93,13 +93,13 @@ fn words(command: &str) -> Vec<&str> {
     words
 }
 
-/// What a shell adds to a pod's number: 1 in `$((${HOSTNAME##*-}+1))`, and in `$(expr $ORDINAL + 1)`.
+/// Returns the offset that a shell adds to the pod's ordinal: 1 for `$((${HOSTNAME##*-}+1))` or `$(expr $ORDINAL + 1)`.
 pub(super) fn added(value: &str) -> usize {
     let sum = value.strip_prefix("$((").or_else(|| value.strip_prefix("$(expr ")).map(|sum| sum.trim_end_matches(')'));
     sum.into_iter().flat_map(|sum| sum.split('+').skip(1)).filter_map(|term| term.trim().parse::<usize>().ok()).sum()
 }
 
-/// The same of the id that a script puts in a placeholder's stead: `NODE_ID=$((ORDINAL + 1))`.
+/// Returns the offset that a script adds to the ordinal to get the node id: `NODE_ID=$((ORDINAL + 1))`.
 pub(super) fn added_by(script: &str) -> usize {
     let sums = script.match_indices("_ID=$(").filter_map(|(at, _)| {
         let value = &script[at + "_ID=".len()..];
@@ -110,7 +110,7 @@ pub(super) fn added_by(script: &str) -> usize {
 }
 
 #[test]
-fn a_pods_number_may_not_be_its_id() {
+fn a_node_id_may_be_offset_from_the_pod_ordinal() {
     for (value, more) in [("$((${HOSTNAME##*-}+1))", 1), ("$(expr $ORDINAL + 3 + 1)", 4), ("${HOSTNAME##*-}", 0)] {
         assert_eq!(added(value), more, "{value}");
     }

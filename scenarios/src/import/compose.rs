@@ -1,4 +1,4 @@
-//! docker-compose files: services, and the files that they bring in.
+//! Imports Docker Compose files: their services and the files they refer to.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +21,7 @@ pub(super) fn is_compose(document: &Node) -> bool {
     services(document).is_some() || document.get("include").is_some() && document.get("apiVersion").is_none()
 }
 
-/// The services; those of version 1 are the file itself.
+/// Returns the services map. In format version 1, that is the whole document.
 pub(super) fn services(document: &Node) -> Option<&Node> {
     let is_service = |(_, node): &(Key, Node)| node.get("image").is_some() || node.get("build").is_some();
     if document.get("apiVersion").is_some() {
@@ -30,7 +30,7 @@ pub(super) fn services(document: &Node) -> Option<&Node> {
     document.get("services").or(Some(document).filter(|document| document.entries().iter().any(is_service)))
 }
 
-/// The brokers and the ZooKeeper servers among the services of a project, and who copies between clusters.
+/// Returns the project's brokers, ZooKeeper servers and mirroring services, and its line mapping.
 pub(super) fn read(
     files: &[File<'_>],
     own: &[File<'_>],
@@ -63,7 +63,7 @@ pub(super) fn read(
             containers.push((container, layers.iter().any(|node| node.get("profiles").is_some())));
         }
     }
-    // Services of a profile run only where somebody asks for it.
+    // Services with a profile run only when that profile is selected.
     if containers.iter().any(|(container, is_optional)| !is_optional && container.is_broker()) {
         containers.retain(|(_, is_optional)| !is_optional);
     }
@@ -76,12 +76,12 @@ pub(super) fn read(
     (brokers, servers, copiers, project.lines)
 }
 
-/// What the first layer says that says anything.
+/// Returns the value of `field` from the first layer that sets it.
 fn text_of<'a>(layers: &[&'a Node], field: &str) -> Option<&'a str> {
     layers.iter().find_map(|node| node.text(field))
 }
 
-/// Further names of a service in its networks.
+/// Returns a service's network aliases.
 fn network_aliases<'a>(layers: &[&'a Node]) -> Vec<&'a str> {
     let networks = layers.iter().filter_map(|node| node.get("networks")).flat_map(Node::entries);
     let mut all = Vec::new();
@@ -89,12 +89,12 @@ fn network_aliases<'a>(layers: &[&'a Node]) -> Vec<&'a str> {
     all
 }
 
-/// Where the image of Kafka's own makers looks for files of the user's, whoever has built it anew.
+/// Directory in which the `apache/kafka` image, and images derived from it, look for user configuration.
 const APACHES_CONFIG: &str = "/mnt/shared/config";
-/// Names of files that configure a broker or a ZooKeeper server wherever they lie.
+/// File names that identify a broker or ZooKeeper configuration in any directory.
 const CONFIGURATIONS: &[&str] = &["/server.properties", "/zoo.cfg", "/zookeeper.properties"];
 
-/// Reads services, with the files that they name.
+/// Reader of services and the files they refer to.
 struct Reader<'a, 'f> {
     project: &'a Project,
     variables: Variables,
@@ -132,7 +132,7 @@ impl<'a> Reader<'a, '_> {
         ];
         let command = parts.map(Option::unwrap_or_default).join(" ");
         let mut command = fill(&command, &self.variables);
-        // A script of the user's may start the server.
+        // A user script may start the server.
         let called = command.split([' ', '\n', '"', '\'']).filter(|word| word.ends_with(".sh"));
         let of_built = |path: &str| built.as_ref()?.inside(path, self.beside);
         let scripts = called.filter_map(|path| self.inside(layers, path).or_else(|| of_built(path)));
@@ -141,7 +141,7 @@ impl<'a> Reader<'a, '_> {
         scripts.iter().for_each(|script| command.extend(["\n", script]));
         command::assign(&mut environment, &command, line);
         let replicas = replicas.and_then(|count| count.parse().ok()).unwrap_or(1);
-        // There can be no second one with the same id.
+        // A fixed id rules out a second replica.
         let is_id = |name: &str| name.ends_with("BROKER_ID") || name.ends_with("NODE_ID");
         let has_id = environment.iter().any(|(name, value, _)| is_id(name) && value.trim().parse::<u16>().is_ok());
         let mut container = Container {
@@ -161,7 +161,7 @@ impl<'a> Reader<'a, '_> {
             constraints: self.constraints(layers),
             region: None,
         };
-        // Confluent's images write the file anew, unless the command starts the server without their script.
+        // Confluent's images regenerate the file, unless the command bypasses their entry script.
         let is_started_by_hand =
             container.command.contains("server-start") && container.command.contains(".properties");
         if (!container.image.is_confluent() || is_started_by_hand && !container.is_broker()) && !container.is_tool() {
@@ -188,14 +188,14 @@ impl<'a> Reader<'a, '_> {
         constraints
     }
 
-    /// The service that builds the image of this one.
+    /// Returns the service that builds this service's image.
     fn builder(&self, layers: &[&Node]) -> Option<&'a Node> {
         let image = text_of(layers, "image")?;
         let all = self.project.parts.iter().filter_map(|part| services(&part.node)).flat_map(Node::entries);
         all.map(|(_, node)| node).find(|node| node.get("build").is_some() && node.text("image") == Some(image))
     }
 
-    /// What is said of a service, by the last file first, and of those that it extends.
+    /// Returns the definitions of a service and of the services it extends, last file first.
     fn layers(&self, name: &str) -> Vec<&'a Node> {
         let mut layers: Vec<&'a Node> = Vec::new();
         for part in self.project.parts.iter().rev().filter(|part| part.runs) {
@@ -215,7 +215,7 @@ impl<'a> Reader<'a, '_> {
         layers
     }
 
-    /// The variables of `environment`, and before them those of the files that `env_file` names.
+    /// Returns the variables from `env_file`, followed by those from `environment`.
     fn environment(&mut self, node: &Node) -> Vec<(String, String, usize)> {
         let own = node.get("environment").map(|node| environment(node, &self.variables)).unwrap_or_default();
         let named = node.get("env_file").map_or(&[][..], |node| match &node.value {
@@ -228,7 +228,7 @@ impl<'a> Reader<'a, '_> {
                 continue;
             };
             match (self.beside)(&path) {
-                // A finding about a variable names the line that brings the file in.
+                // Findings about these variables point to the `env_file` line.
                 Some(text) => variables::read(&text).for_each(|(name, value)| {
                     variables.retain(|(other, ..)| *other != name);
                     variables.push((name, fill(&value, &self.variables), named.at.line));
@@ -244,7 +244,7 @@ impl<'a> Reader<'a, '_> {
         variables
     }
 
-    /// Volumes that are files or folders of the user's: where they lie, where the container sees them, and the line.
+    /// Returns the bind mounts as host path, container path and line.
     fn volumes(&self, layers: &[&Node]) -> Vec<(String, String, usize)> {
         let lists = layers.iter().filter_map(|node| node.get("volumes")).map(|node| &node.value);
         let volumes = lists.flat_map(|list| if let Value::List(volumes) = list { &volumes[..] } else { &[] });
@@ -262,9 +262,10 @@ impl<'a> Reader<'a, '_> {
         volumes.filter_map(read).collect()
     }
 
-    /// The file of the user's that stands where the process has its configuration: by the image's custom, or as its command says.
+    /// Returns the user's file that is mounted as the process's configuration, at the image's default path or at the
+    /// path in its command.
     fn mounted(&mut self, layers: &[&Node], container: &Container) -> Option<Mounted> {
-        // The file that its command names, of all in a folder.
+        // Prefer the file that the command refers to.
         let words = container.command.split([' ', '\n', '"', '\'']);
         for path in words.filter(|word| word.ends_with(".properties")) {
             let Some((name, text)) = self.inside(layers, path) else { continue };
@@ -296,7 +297,8 @@ impl<'a> Reader<'a, '_> {
         None
     }
 
-    /// A file by its path on the machine that runs the containers. A whole path may lead into the project as it lies there.
+    /// Reads a file by its path on the Docker host. An absolute path is matched by its suffix against the project's
+    /// files.
     fn on_host<'p>(&mut self, path: &'p str, line: usize) -> Option<(&'p str, String)> {
         if let Some(text) = (self.beside)(path) {
             return Some((path, text));
@@ -305,11 +307,11 @@ impl<'a> Reader<'a, '_> {
         let mut ends = ends.filter(|end| path.starts_with(['/', '~', '$']) && end.contains('/'));
         let (end, text) = ends.find_map(|end| Some((end, (self.beside)(end)?)))?;
         self.findings
-            .assume(Place { file: self.project.name(), line }, format!("`{path}` is `{end}` beside this file"));
+            .assume(Place { file: self.project.name(), line }, format!("using `{end}` next to this file for `{path}`"));
         Some((end, text))
     }
 
-    /// The configuration that is copied into a service's image. Variables change it, where there are any.
+    /// Returns the configuration that is copied into a service's image. Environment variables override it.
     fn copied(&mut self, built: &Built, container: &Container) -> Option<Mounted> {
         let named = container.command.split([' ', '\n', '"', '\'']).filter(|word| word.ends_with(".properties"));
         let paths = named.chain(CONFIGURATIONS.iter().copied());
@@ -321,7 +323,7 @@ impl<'a> Reader<'a, '_> {
         Some(Mounted { merges: container.image.is_own(), ..mounted })
     }
 
-    /// A file that a service sees at a path: its name here, and its text.
+    /// Returns the local name and the contents of the file that a service sees at `path`.
     fn inside(&self, layers: &[&Node], path: &str) -> Option<(String, String)> {
         self.volumes(layers).into_iter().find_map(|(from, to, _)| {
             let name = format!("{from}{}", path.strip_prefix(&to)?);
@@ -330,7 +332,7 @@ impl<'a> Reader<'a, '_> {
         })
     }
 
-    /// What a service copies from one cluster into another, if that is its work.
+    /// Returns the service's replication setup, if it mirrors between clusters.
     fn copier(&self, layers: &[&Node], container: &Container) -> Option<Copier> {
         let words: Vec<&str> =
             container.command.split([' ', '\n', '"', '\'']).filter(|word| !word.is_empty()).collect();
@@ -364,7 +366,7 @@ impl<'a> Reader<'a, '_> {
     }
 }
 
-/// The text of a field that is a line or a list of words.
+/// Returns a field that is either a string or a list of words, as one string.
 pub(super) fn words(service: &Node, field: &str) -> String {
     let items = service.get(field).map_or_else(Vec::new, |node| match &node.value {
         Value::List(items) => items.iter().filter_map(Node::scalar).collect(),
@@ -373,7 +375,7 @@ pub(super) fn words(service: &Node, field: &str) -> String {
     items.join(" ")
 }
 
-/// A map, or a list of `NAME=value`.
+/// Parses environment variables from a map or a list of `NAME=value`.
 pub(super) fn environment(node: &Node, variables: &Variables) -> Vec<(String, String, usize)> {
     let text = |node: &Node| node.scalar().map_or_else(String::new, |text| fill(text, variables));
     match &node.value {

@@ -23,7 +23,7 @@ const FIRST_CONTROLLER: usize = 9990;
 /// Pods of a resource without `replicas`.
 const REPLICAS: usize = 3;
 
-/// Whether a document is one of a cluster's parts.
+/// Whether a document is a Confluent for Kubernetes resource that is part of a cluster.
 pub(super) fn is_its(document: &Node) -> bool {
     resources::is(document, GROUP, &[KAFKA, CONTROLLER, ZOOKEEPER])
 }
@@ -66,13 +66,13 @@ pub(super) fn read(documents: &[Document<'_>], fields: &Fields, findings: &mut F
         match clusters.iter_mut().rev().max_by_key(|(voters, _)| fit(voters)) {
             Some((_, brokers)) => brokers.push(kafka),
             None => {
-                let what = "the resource needs a `KRaftController` or a `Zookeeper`: name the file with that too";
+                let what = "this resource needs a `KRaftController` or a `Zookeeper`: pass that file too";
                 findings.error(kafka.place, what);
             }
         }
     }
     if let (Some(quorum), true) = (quorums.first(), kafkas.is_empty()) {
-        findings.error(quorum.place, "no `Kafka` resource describes the brokers: name the file with that too");
+        findings.error(quorum.place, "no `Kafka` resource describes the brokers: pass that file too");
     }
     clusters.retain(|(_, brokers)| !brokers.is_empty());
     let namespaces: BTreeSet<&str> = kafkas.iter().map(|kafka| kafka.namespace).collect();
@@ -168,8 +168,11 @@ fn add_missing_voters(parts: &mut Vec<Part<'_>>, findings: &mut Findings) {
     let mut missing = Vec::new();
     for part in voters() {
         for (id, host) in part.peers.iter().filter(|(id, _)| known.insert(*id)) {
-            findings.assume(part.place, format!("voter {id} has no resource in these files; it is like this one"));
-            // `POD.SERVICE.NAMESPACE.svc`, or an external name, of which only the whole tells the region.
+            findings.assume(
+                part.place,
+                format!("voter {id} has no resource in these files; copying this resource's settings"),
+            );
+            // `POD.SERVICE.NAMESPACE.svc`, or an external name, where only the full name identifies the region.
             let labels: Vec<&str> = host.split('.').collect();
             let namespace = if let [_, _, namespace, "svc", ..] = labels[..] { namespace } else { host };
             missing.push(Part { namespace, pods: vec![(*id, labels[0].to_owned())], peers: Vec::new(), ..*part });
@@ -178,8 +181,8 @@ fn add_missing_voters(parts: &mut Vec<Part<'_>>, findings: &mut Findings) {
     parts.extend(missing);
 }
 
-/// Returns the region of each part, if the cluster spans several: its namespace or, where each region's Kubernetes
-/// cluster has the same namespace, the words that tell its file from the others.
+/// Returns the region of each part, if the cluster spans several. The region is the namespace or, if all namespaces are
+/// equal, the words that distinguish the part's file name from the others.
 fn regions(parts: &[Part<'_>]) -> Option<Vec<String>> {
     let alike = |part: &Part<'_>| -> Vec<&Part<'_>> { parts.iter().filter(|other| other.kind == part.kind).collect() };
     let differs = |part: &Part<'_>| alike(part).iter().any(|other| other.namespace != part.namespace);
@@ -281,7 +284,7 @@ mod tests {
         }
         let errors = descriptions(&[("log.yaml", &kafka)], &|_| None, &Answers::default()).unwrap_err();
         assert_eq!(errors.len(), 1);
-        assert!(errors[0].message.contains("name the file with that too"), "{errors:?}");
+        assert!(errors[0].message.contains("pass that file too"), "{errors:?}");
         let zookeeper = resource("Zookeeper", "zk", "replicas: 3");
         assert_eq!(
             shape(&read(&format!("{zookeeper}{kafka}"), None)),

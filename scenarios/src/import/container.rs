@@ -1,4 +1,4 @@
-//! Containers that run Kafka and ZooKeeper: what image, variables, command and mounted files make of a process's options.
+//! Derives the configuration of a Kafka or ZooKeeper container from its image, environment, command and mounted files.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -15,7 +15,7 @@ use super::source::{Source, is_open, with_variables};
 use super::{Findings, Kind, MAX_REPLICAS, Place, kind, kind_as_written, kraft, programs, project, variables, written};
 use crate::NotSimulated;
 
-/// A container, or several that are alike.
+/// A container, or a set of identical replicas.
 #[derive(Default)]
 pub(super) struct Container {
     /// The file that describes it.
@@ -25,20 +25,20 @@ pub(super) struct Container {
     pub(super) image: Image,
     /// Name, value and line of each variable.
     pub(super) environment: Vec<(String, String, usize)>,
-    /// What is started in place of, or within, the image's own program; empty for that itself.
+    /// The command that replaces or is passed to the image's entry point. Empty if the image's default runs.
     pub(super) command: String,
-    /// What runs before that, and may write configuration as well.
+    /// Scripts that run before the command and may also write configuration.
     pub(super) prepared: String,
     /// Whether `command` replaces the image's entry point.
     pub(super) replaces_entry: bool,
-    /// The process's own configuration, where a file of the user's is mounted as it.
+    /// The user's file that is mounted as the process's configuration, if any.
     pub(super) mounted: Option<Mounted>,
-    /// What is mounted too, and is in none of the files.
+    /// Name of a mounted ConfigMap that is not in the imported files.
     pub(super) missing: Option<String>,
     pub(super) replicas: Replicas,
-    /// Whether there are no others, whatever they ask for: `replicas` of Kubernetes.
+    /// Whether the replica count is fixed (Kubernetes `replicas`), even if the settings need more brokers.
     pub(super) is_counted: bool,
-    /// Whether it has the network of the machine that it runs on: no name of its own, and ports like any other process there.
+    /// Whether it uses host networking, and so shares the machine's name and ports.
     pub(super) on_host: bool,
     /// Scheduling constraints of the container.
     pub(super) constraints: Constraints,
@@ -46,12 +46,12 @@ pub(super) struct Container {
     pub(super) region: Option<String>,
 }
 
-/// How many containers are alike, and what their names end in.
+/// The number of replicas and their naming scheme.
 #[derive(Clone, Copy)]
 pub(super) enum Replicas {
-    /// From `-1` on; a single one has no number.
+    /// Suffixes start at `-1`. A single replica has no suffix.
     FromOne(usize),
-    /// From `-0` on, which may be the broker's id too.
+    /// Suffixes start at `-0`. The ordinal may also be the broker id.
     Ordinals(usize),
 }
 
@@ -71,24 +71,24 @@ impl Replicas {
     }
 }
 
-/// A file that a container sees as its configuration.
+/// A configuration file mounted into a container.
 pub(super) struct Mounted {
-    /// Where it is mounted.
+    /// Line of the mount declaration.
     pub(super) line: usize,
     pub(super) kind: Kind,
     pub(super) source: Source,
-    /// Whether variables count besides it, and go before it.
+    /// Whether environment variables are applied on top of the file.
     pub(super) merges: bool,
 }
 
 impl Mounted {
-    /// The file, if it configures a broker or a ZooKeeper server.
+    /// Parses the file, if it configures a broker or a ZooKeeper server.
     pub(super) fn read(line: usize, name: &str, text: &str, findings: &mut Findings) -> Option<Self> {
         let kind = kind_as_written(name, text).filter(|kind| *kind != Kind::Description)?;
         Some(Self { line, kind, source: Source::read(name, text, findings), merges: false })
     }
 
-    /// The same of a text that stands in the file `file`, and begins on the line `begin`.
+    /// Like `read`, for text embedded in `file` starting at line `begin`.
     pub(super) fn read_within(
         file: &str,
         begin: usize,
@@ -104,10 +104,10 @@ impl Mounted {
     }
 }
 
-/// The first release that is made for clusters without ZooKeeper.
+/// The first version in which KRaft mode is production-ready.
 const FIRST_WITHOUT_ZOOKEEPER: &str = "3.3.0";
 
-/// What follows `KAFKA_` in variables that are no options: they configure the JVM, or the image itself.
+/// Names after `KAFKA_` of variables that configure the JVM or the image, not the broker.
 const NO_OPTIONS: &[&str] = &[
     "HEAP_OPTS",
     "OPTS",
@@ -135,7 +135,7 @@ const NO_OPTIONS: &[&str] = &[
     "BASE_DIR",
     "DATA_DIR",
 ];
-/// The same of variables that begin with `ZOOKEEPER_`, `ZOO_` or `ZK_`.
+/// Like `NO_OPTIONS`, for variables that start with `ZOOKEEPER_`, `ZOO_` or `ZK_`.
 const NO_SERVER_OPTIONS: &[&str] = &[
     "SERVER_ID",
     "MY_ID",
@@ -162,11 +162,11 @@ const NO_SERVER_OPTIONS: &[&str] = &[
     "SNAP_",
 ];
 
-/// What is said of a property file that configures none of the containers.
-pub(super) const IN_VAIN: &str =
-    "the brokers and ZooKeeper servers have their settings in the other files; name no property file beside those";
+/// Error for a property file that configures none of the containers.
+pub(super) const IN_VAIN: &str = "the brokers and ZooKeeper servers have their settings in the other files, so this property file would be \
+     unused; leave it out";
 
-/// Gives property files to the containers that have their settings in their image, or in a config map that is in none of the files.
+/// Assigns property files to the containers whose settings are inside their image or in a missing ConfigMap.
 pub(super) fn settle(containers: &mut [Container], files: &[File<'_>], findings: &mut Findings) {
     for of in [Kind::Broker, Kind::Ensemble] {
         let is_mounted = |name: &str| {
@@ -175,7 +175,7 @@ pub(super) fn settle(containers: &mut [Container], files: &[File<'_>], findings:
         };
         let is_left = |(name, text): &&File<'_>| kind(name, text) == Some(of) && !is_mounted(name);
         let files: Vec<&File<'_>> = files.iter().filter(is_left).collect();
-        // Where all have settings, a file is what the variables of an image of one's own change.
+        // If all brokers have settings, the file is the base that a custom image's variables override.
         let merges = of == Kind::Broker && !containers.iter().any(|container| container.is_open(of));
         let takes =
             |it: &Container| it.is_open(of) || merges && it.is_broker() && it.image.is_own() && it.mounted.is_none();
@@ -183,11 +183,11 @@ pub(super) fn settle(containers: &mut [Container], files: &[File<'_>], findings:
         if let (Some((file, _)), true) = (files.first(), open.is_empty()) {
             findings.error(Place { file, line: 1 }, IN_VAIN);
         }
-        // A script that is named beside a file changes it before the server starts.
+        // A script passed together with a property file edits that file before the server starts.
         let has_file = files.iter().any(|(_, text)| !written::is_script(text));
         let (scripts, files): (Vec<&File<'_>>, Vec<_>) =
             files.into_iter().partition(|(_, text)| has_file && written::is_script(text));
-        // One file is that of all, and the last one that of the rest.
+        // The last file also applies to all remaining containers.
         let files = files.iter().chain(std::iter::repeat_n(files.last(), open.len()).flatten());
         for (container, (name, text)) in open.iter_mut().zip(files) {
             container.mounted = Mounted::read(container.line, name, text, findings).map(|it| Mounted { merges, ..it });
@@ -196,7 +196,8 @@ pub(super) fn settle(containers: &mut [Container], files: &[File<'_>], findings:
     }
 }
 
-/// The brokers and the ZooKeeper servers among containers. `aliases` are names under which they reach each other, besides their own.
+/// Returns the configurations of the brokers and ZooKeeper servers among `containers`. `aliases` are their additional
+/// host names.
 pub(super) fn sources(
     containers: &[Container],
     aliases: &BTreeMap<String, String>,
@@ -221,9 +222,9 @@ pub(super) fn sources(
                     source.set_rack_to_site();
                 }
                 if matches!(container.replicas, Replicas::Ordinals(_)) {
-                    // An image may have a word of its own for the pod's number.
+                    // An image may use its own keyword for the pod's ordinal.
                     let is_word = |value: &str| !value.contains(|c: char| c.is_ascii_digit());
-                    // Or it replaces the id in the one file that all of its pods have.
+                    // Or it may replace the id in a file that all of its pods share.
                     let is_replaced = matches!(container.replicas, Replicas::Ordinals(2..))
                         && container.image.is_own()
                         && container.mounted.is_some();
@@ -251,7 +252,7 @@ pub(super) fn sources(
     if let [server] = &containers.iter().filter(|c| !c.is_broker() && c.is_zookeeper()).collect::<Vec<_>>()[..]
         && server.replicas.names(&server.name).len() == 1
     {
-        // Whatever the deployment fills in, it is the only one.
+        // With a single ZooKeeper server, the placeholder can only mean that server.
         let connects = brokers.iter_mut().flat_map(|broker| &mut broker.properties);
         let open = connects.filter(|property| property.key == "zookeeper.connect" && is_open(&property.value));
         open.for_each(|property| property.value.clone_from(&server.name));
@@ -265,11 +266,11 @@ pub(super) fn sources(
             let name = &container.name;
             let message = match &container.missing {
                 Some(map) => format!(
-                    "`{name}` has its settings in the config map `{map}`, which is in none of the files: name its file too, or the \
-                     server.properties that it is made of"
+                    "`{name}` has its settings in the ConfigMap `{map}`, which is not in these files: also pass \
+                     its manifest, or the server.properties it is built from"
                 ),
                 None => {
-                    format!("`{name}` has its settings in its image: name the server.properties that lies there too")
+                    format!("`{name}` has its settings in its image: also pass the image's server.properties")
                 }
             };
             findings.error(Place { file: &container.file, line: container.line }, message);
@@ -277,7 +278,8 @@ pub(super) fn sources(
         }
         let names: Vec<&str> = containers.iter().map(|container| container.name.as_str()).collect();
         let message = format!(
-            "no service is a broker: none has `KAFKA_PROCESS_ROLES` or `KAFKA_ZOOKEEPER_CONNECT`; there are {}",
+            "no service is a broker: none has `KAFKA_PROCESS_ROLES` or `KAFKA_ZOOKEEPER_CONNECT`; the services \
+             are {}",
             names.join(", ")
         );
         findings.error(Place { file: containers.first().map_or("", |first| &first.file), line: 1 }, message);
@@ -310,7 +312,7 @@ fn sites(
     scheduling::assign(&sets.collect::<Vec<_>>(), findings)
 }
 
-/// Brokers whose images hold all of their settings, where nobody else is a broker.
+/// Returns the brokers whose settings are all inside their image. Used only if no other container is a broker.
 fn unsettled(containers: &[Container], findings: &mut Findings) -> Vec<Source> {
     let zookeeper: Vec<&str> = containers
         .iter()
@@ -341,7 +343,7 @@ fn unsettled(containers: &[Container], findings: &mut Findings) -> Vec<Source> {
     brokers
 }
 
-/// Containers that are alike form an ensemble; so do those whose images are built here, with all their settings in them.
+/// Adds `server.N` lines for replicated ZooKeeper containers, and for locally built images that contain their settings.
 fn list_ensemble(containers: &[Container], servers: &mut [Source], findings: &mut Findings) {
     let is_listed = servers.iter().flat_map(|source| &source.properties).any(|p| p.key.starts_with("server."));
     let ([source, ..], false) = (servers, is_listed) else { return };
@@ -376,7 +378,7 @@ impl Container {
         self.region.as_ref().map_or_else(|| name.to_owned(), |region| format!("{name}.{region}"))
     }
 
-    /// The only broker, of which nothing is known but that it runs.
+    /// Returns the only broker, with default settings because the files specify none.
     fn alone(&self, findings: &mut Findings) -> Vec<Source> {
         let mut source = self.broker(&BTreeMap::new());
         let release = source.release.as_ref().and_then(|named| named.release.with_zookeeper());
@@ -385,13 +387,14 @@ impl Container {
         let with = if self.image.has_zookeeper() || is_old || self.environment.iter().any(is_told) {
             let connect = format!("{}:2181", self.name);
             source.properties.push(Property { line: self.line, key: "zookeeper.connect".to_owned(), value: connect });
-            "with a ZooKeeper server beside it"
+            "with a local ZooKeeper server"
         } else {
             self.complete(&mut source.properties);
             "in KRaft mode"
         };
         let text = format!(
-            "no file here has the settings of `{}`: it is a broker by itself, {with}, as Kafka ships it; name its server.properties if not",
+            "these files have no settings for `{}`; assuming a single broker {with} and Kafka's default \
+             configuration (pass its server.properties otherwise)",
             self.name
         );
         findings.assume(Place { file: &self.file, line: self.line }, text);
@@ -399,12 +402,12 @@ impl Container {
         machines.map(|name| Source { machine: Some(name), is_counted: true, ..source.clone() }).collect()
     }
 
-    /// Whether its name and that of its image, which is of somebody's own making, say that it is a broker.
+    /// Whether it has a custom image, and both the image and container names suggest a broker.
     fn is_named_broker(&self) -> bool {
         self.image.is_own() && programs::is_broker(self.image.program()) && !programs::is_around_kafka(&self.name)
     }
 
-    /// Images of one's own may take a whole `server.properties` as the value of a variable.
+    /// Reads a whole `server.properties` from an environment variable, as some custom images allow.
     pub(super) fn read_variables(&mut self, findings: &mut Findings) {
         let is_file = |text: &str| text.lines().any(|line| line.trim_start().starts_with("zookeeper.connect="));
         let variable = self.environment.iter().find(|(_, text, _)| self.mounted.is_none() && is_file(text));
@@ -414,7 +417,7 @@ impl Container {
         }
     }
 
-    /// Whether it would be of that kind if it had settings.
+    /// Whether it looks like a process of kind `of` but has no settings yet.
     pub(super) fn is_open(&self, of: Kind) -> bool {
         match of {
             Kind::Broker => self.is_called(&["kafka", "broker"]) && !self.is_broker() && !self.is_tool(),
@@ -422,7 +425,8 @@ impl Container {
         }
     }
 
-    /// Confluent's images write the process's file anew out of variables: one that is mounted counts if a command names it.
+    /// Ignores mounted files that a Confluent image regenerates from its variables, unless the command starts the
+    /// server directly.
     pub(super) fn forget_what_is_written_anew(&mut self) {
         let is_started_by_hand = self.command.contains("server-start");
         if self.image.is_confluent() && !is_started_by_hand && (self.connects() || self.is_kraft()) {
@@ -434,10 +438,10 @@ impl Container {
         self.environment.iter().any(|(name, ..)| names.contains(&name.as_str()))
     }
 
-    /// An image's own program is the broker. Who replaces it without a way to reach the result uses the image for its tools.
+    /// Whether the container uses the image only for its tools: it replaces the default program and has no listeners.
     pub(super) fn is_tool(&self) -> bool {
         let listens = |(name, value, _): &(String, String, usize)| {
-            // The images refuse to start without, and take any word.
+            // The images refuse to start without this variable, but accept any value.
             let is_address = value.contains("://") || is_open(value);
             name.contains("LISTENERS") && is_address || name.contains("ADVERTISED_HOST")
         };
@@ -454,8 +458,8 @@ impl Container {
         }
     }
 
-    /// What scripts write into the configuration, and `kafka-server-start.sh FILE --override NAME=VALUE ...`, with the container's
-    /// variables filled in.
+    /// Returns the properties that scripts write and those of `kafka-server-start.sh FILE --override NAME=VALUE ...`,
+    /// with the container's variables expanded.
     fn overrides(&self) -> Vec<Property> {
         let variables = variables::of(&self.environment);
         let option = |(key, value): (String, String)| Property {
@@ -468,7 +472,7 @@ impl Container {
         written.chain(command::overrides(&self.command)).map(option).collect()
     }
 
-    /// Whether it is a node of KRaft mode, as the image of Kafka's own makers is unless told otherwise.
+    /// Whether it is a KRaft node. That is the default for the `apache/kafka` image.
     fn is_kraft(&self) -> bool {
         let quorum = [
             "KAFKA_PROCESS_ROLES",
@@ -483,14 +487,14 @@ impl Container {
         (self.has(&quorum) || is_shipped || self.is_own_kraft()) && !self.connects()
     }
 
-    /// Whether it is of somebody's own making, and said to be such a node by nothing but its name.
+    /// Whether it has a custom image that only its name or `CLUSTER_ID` identifies as a KRaft node.
     fn is_own_kraft(&self) -> bool {
-        // Only formatting the disks of this mode needs the cluster's id.
+        // Only KRaft needs the cluster id, to format its storage.
         let is_said = self.image.program().contains("kraft") || self.image.is_kafka() && self.has(&["CLUSTER_ID"]);
         self.image.is_own() && is_said && self.mounted.is_none()
     }
 
-    /// Whether it is a broker with ZooKeeper.
+    /// Whether it is a broker in ZooKeeper mode.
     fn connects(&self) -> bool {
         let connect = ["KAFKA_ZOOKEEPER_CONNECT", "KAFKA_CFG_ZOOKEEPER_CONNECT"];
         self.has(&connect)
@@ -499,7 +503,7 @@ impl Container {
             || self.overrides().iter().any(|property| property.key == "zookeeper.connect")
     }
 
-    /// Whether a variable of an image of somebody's own making says where ZooKeeper is.
+    /// Whether `variable` is a custom image's name for `zookeeper.connect`.
     fn is_own_connect(&self, variable: &str) -> bool {
         let names = [
             "ZOOKEEPER_CONNECT",
@@ -513,7 +517,8 @@ impl Container {
         self.is_named_broker() && names.iter().any(|name| variable.ends_with(name))
     }
 
-    /// Programs around Kafka are told where ZooKeeper is, too. Only a broker is told who it is, or where it listens.
+    /// Whether it is a companion program. Those may also connect to ZooKeeper, but only a broker has an id or
+    /// listeners.
     fn is_around_kafka(&self) -> bool {
         let is_of_broker = |(name, ..): &(String, String, usize)| {
             let option = name.trim_start_matches("KAFKA_").trim_start_matches("CFG_");
@@ -533,7 +538,7 @@ impl Container {
         (self.connects() || self.is_kraft() || is_mounted) && !is_other && !is_server
     }
 
-    /// Whether its name, or that of its image, is one of these with a number perhaps.
+    /// Whether the container or its image has one of these names, optionally followed by a number.
     fn is_called(&self, names: &[&str]) -> bool {
         let is = |text: &str, name: &str| {
             let number = text.strip_prefix(name).map(|rest| rest.trim_start_matches(['-', '_']));
@@ -542,7 +547,7 @@ impl Container {
         names.iter().any(|name| is(&self.name, name) || is(self.image.program(), name))
     }
 
-    /// An image that is built here has no name of its own: what runs in it is what its service is called.
+    /// Whether it is a locally built ZooKeeper. Such an image has no name, so the service name decides.
     fn is_built_zookeeper(&self) -> bool {
         self.image.program().is_empty() && self.is_called(&["zookeeper", "zoo", "zk"])
     }
@@ -555,7 +560,7 @@ impl Container {
             || self.mounted.as_ref().is_some_and(|mounted| mounted.kind == Kind::Ensemble)
     }
 
-    /// Images of one's own put their variables into the placeholders of their file.
+    /// Returns the mounted file. For a custom image, its placeholders are filled in from the environment.
     fn filled(&self, mounted: &Mounted) -> Source {
         let mut source = mounted.source.clone();
         if self.image.is_own() {
@@ -566,7 +571,8 @@ impl Container {
         source
     }
 
-    /// What the process reads: the file that is mounted, with the variables on top where the image does so, or the variables alone.
+    /// Returns the effective configuration: the mounted file, with variables on top if the image merges them, or the
+    /// variables alone.
     fn source(&self, own: Vec<Property>, aliases: &BTreeMap<String, String>) -> Source {
         let mut source = match &self.mounted {
             Some(mounted) if (mounted.merges || self.image.merges()) && !own.is_empty() => {
@@ -577,7 +583,7 @@ impl Container {
             }
             Some(mounted) => {
                 let mut source = self.filled(mounted);
-                // One file for several brokers leaves their ids to whoever starts them.
+                // A file shared by several brokers leaves the id to the environment.
                 let ids = ["broker.id", "node.id"].into_iter().filter(|key| source.value(key).is_none());
                 let ids = ids.filter_map(|key| own.iter().rfind(|property| property.key == key).cloned());
                 source.properties.extend(ids.collect::<Vec<_>>());
@@ -597,8 +603,8 @@ impl Container {
         source
     }
 
-    /// `KAFKA_A_B` is `a.b`, with bitnami `KAFKA_CFG_A_B`; with Confluent a doubled underscore is one, and three are a hyphen. Debezium has
-    /// some names of its own.
+    /// Returns the broker's configuration. `KAFKA_A_B` (`KAFKA_CFG_A_B` for Bitnami) sets `a.b`. For Confluent, two
+    /// underscores stand for an underscore and three for a hyphen. Debezium has some names of its own.
     fn broker(&self, aliases: &BTreeMap<String, String>) -> Source {
         let option = |(name, value, line): &(String, String, usize)| {
             if name == "NODE_ROLE" {
@@ -615,13 +621,13 @@ impl Container {
         };
         let mut properties: Vec<Property> = self.environment.iter().filter_map(option).collect();
         if matches!(self.replicas, Replicas::Ordinals(_)) && self.has(&["BROKER_ID_COMMAND"]) {
-            // What that command prints is made of the pod's name.
+            // The command derives the id from the pod's name.
             properties.insert(
                 0,
                 Property { line: self.line, key: "broker.id".to_owned(), value: "${HOSTNAME##*-}".to_owned() },
             );
         }
-        // Of what a script leaves open, variables say more.
+        // Variables take precedence over unresolved values in scripts.
         let is_given = |property: &Property| properties.iter().any(|known| known.key == property.key);
         let written: Vec<Property> =
             self.overrides().into_iter().filter(|it| !it.value.contains('$') || !is_given(it)).collect();
@@ -637,17 +643,17 @@ impl Container {
             self.complete(&mut properties);
         }
         if self.image.is_own() {
-            // Voters were written for `sed`.
+            // The voter list was escaped for `sed`.
             properties.iter_mut().for_each(|property| property.value = property.value.replace("\\@", "@"));
         }
         let named = || self.environment.iter().find(|(name, ..)| name.eq_ignore_ascii_case("KAFKA_VERSION"));
         let (tagged, named) = (self.image.kafka(), named().and_then(|(_, version, _)| Named::parse(version)));
-        // The tag of an image of one's own may count its builds.
+        // A custom image's tag may be a build number.
         let release = if self.image.is_own() { named.or(tagged) } else { tagged.or(named) };
         Source { release, known: self.known(), ..self.source(properties, aliases) }
     }
 
-    /// How much of a broker's configuration the description tells.
+    /// Returns how completely the files determine the broker's configuration.
     fn known(&self) -> Known {
         let is_scripted = [&self.command, &self.prepared].iter().any(|it| !it.trim().is_empty()) || self.replaces_entry;
         if is_scripted || self.image.is_own() || self.missing.is_some() {
@@ -659,13 +665,13 @@ impl Container {
         }
     }
 
-    /// The option in the name of a variable that an image of somebody's own making has: `OVERRIDE_MIN_INSYNC_REPLICAS`.
+    /// Extracts the property name from a custom image's variable, such as `OVERRIDE_MIN_INSYNC_REPLICAS`.
     fn own_option<'a>(&self, variable: &'a str) -> Option<&'a str> {
         let (_, option) = variable.split_once('_').filter(|_| self.is_named_broker())?;
         is_modelled(&option.to_lowercase().replace('_', ".")).then_some(option)
     }
 
-    /// What images say of a node of KRaft mode that nothing else is said of: it is a cluster by itself.
+    /// Adds the images' KRaft defaults, which make a node a single-node cluster.
     fn complete(&self, properties: &mut Vec<Property>) {
         let mut add = |keys: &[&str], value: &dyn Fn(&[Property]) -> String| {
             if !properties.iter().any(|property| keys.contains(&property.key.as_str())) {
@@ -674,7 +680,7 @@ impl Container {
             }
         };
         add(&["process.roles"], &|_| "broker,controller".to_owned());
-        // Pods of a set are told apart by their numbers, whoever makes ids of them.
+        // Pods of a StatefulSet get their ids from their ordinals.
         let id = if let Replicas::Ordinals(2..) = self.replicas { "${HOSTNAME##*-}" } else { "1" };
         add(&["node.id", "broker.id"], &|_| id.to_owned());
         add(&["controller.quorum.voters", "controller.quorum.bootstrap.servers"], &|known| {
@@ -687,7 +693,8 @@ impl Container {
         });
     }
 
-    /// `ZOOKEEPER_TICK_TIME` and `ZOO_TICK_TIME` are `tickTime`. Images differ in their defaults and in how they list the ensemble.
+    /// Returns the ZooKeeper configuration. `ZOOKEEPER_TICK_TIME` and `ZOO_TICK_TIME` set `tickTime`. Images differ in
+    /// their defaults and in how they list the ensemble.
     fn server(&self, aliases: &BTreeMap<String, String>) -> Source {
         let property =
             |key: &str, value: &str, line: usize| Property { line, key: key.to_owned(), value: value.to_owned() };
@@ -708,7 +715,7 @@ impl Container {
             }
         }
         if let Some((_, arguments)) = self.command.split_once("start-zookeeper") {
-            // The script of Kubernetes' own tutorial, with the options that end up in its `zoo.cfg`.
+            // The script from the Kubernetes tutorial, which writes these options to `zoo.cfg`.
             let options = arguments.split_whitespace().filter_map(|word| word.strip_prefix("--")?.split_once('='));
             let limits = options.filter(|(name, _)| ["tick_time", "init_limit", "sync_limit"].contains(name));
             properties.extend(limits.map(|(name, value)| property(&camel_case(name), value, self.line)));
@@ -717,7 +724,7 @@ impl Container {
     }
 }
 
-/// What an option is called by images that put nothing before its name: Debezium's, and those of tutorials.
+/// Maps the unprefixed variables of Debezium's and of tutorial images to property names.
 fn plain(variable: &str) -> Option<&str> {
     match variable {
         "ZOOKEEPER_CONNECT" | "BROKER_ID" | "NODE_ID" | "DEFAULT_REPLICATION_FACTOR" | "MIN_INSYNC_REPLICAS" => {
@@ -728,7 +735,7 @@ fn plain(variable: &str) -> Option<&str> {
     }
 }
 
-/// `server.1=zoo1:2888:3888`, `zoo1:2888:3888::1`, or `zoo1:2888:3888` as the `id`th of a list.
+/// Parses `server.1=zoo1:2888:3888`, `zoo1:2888:3888::1`, or `zoo1:2888:3888` as entry `id` of a list.
 fn server_line(id: u64, text: &str, line: usize) -> Property {
     let (key, value) = match (text.strip_prefix("server.").and_then(|rest| rest.split_once('=')), text.split_once("::"))
     {
@@ -739,7 +746,7 @@ fn server_line(id: u64, text: &str, line: usize) -> Property {
     Property { line, key, value: value.to_owned() }
 }
 
-/// `TICK_TIME` is `tickTime`.
+/// Converts `TICK_TIME` to `tickTime`.
 fn camel_case(name: &str) -> String {
     let mut words = name.split('_').map(str::to_lowercase);
     let first = words.next().unwrap_or_default();
@@ -749,7 +756,7 @@ fn camel_case(name: &str) -> String {
     })
 }
 
-/// The text with each host by its service's name.
+/// Replaces each host alias in `text` with its service name.
 pub(super) fn rename(text: &str, aliases: &BTreeMap<String, String>) -> String {
     let is_name = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
     let mut renamed = String::new();

@@ -1,4 +1,4 @@
-//! What containers have their settings from: commands, variables, config maps, and files that only an image holds.
+//! Tests for the sources of container settings: commands, variables, ConfigMaps and files inside images.
 
 use super::tests::{descriptions, shape};
 use super::{Answers, File, Files, ImportedCluster, clusters, files};
@@ -11,7 +11,7 @@ fn read(text: &str) -> ImportedCluster {
     imported(descriptions(&[("cluster.yaml", text)], &|_| None, &Answers::default()))
 }
 
-/// A stateful set with two more lines for its container, and some for its pod.
+/// Returns a StatefulSet with extra lines for its container and its pod.
 fn stateful_set(replicas: usize, container: &str, pod: &str) -> String {
     format!(
         "
@@ -51,7 +51,7 @@ services:
     assert_eq!(shape(&imported), "7@kafka | 1@zoo | 1");
     assert_eq!(imported.cluster.kafka.brokers[0].config.num_partitions, 4);
     let zookeeper = &imported.cluster.zookeeper;
-    assert_eq!((zookeeper.version.as_str(), zookeeper.config.tick_time), ("3.5.9", 3000), "of Kafka's own folder");
+    assert_eq!((zookeeper.version.as_str(), zookeeper.config.tick_time), ("3.5.9", 3000), "as bundled with Kafka");
 
     let of_kubernetes = stateful_set(
         2,
@@ -64,7 +64,7 @@ services:
 }
 
 #[test]
-fn variables_that_hold_each_other_come_to_an_end() {
+fn expansion_of_nested_variables_is_bounded() {
     let doubled = (0..64).map(|n| format!("V_{}=$V_{n}$V_{n}", n + 1)).collect::<Vec<_>>().join(" ");
     let connect = "KAFKA_ZOOKEEPER_CONNECT: 'zk:2181', V_0: long";
     let text = format!(
@@ -111,7 +111,7 @@ fn config_maps_may_be_made_of_files() {
         descriptions(&description, &|name| beside(name.strip_prefix("k8s/")?), &Answers::default()).unwrap_err();
     assert!(errors[0].to_string().starts_with("k8s/conf/kafka.txt:3: `min.insync.replicas`: `two`"), "{errors:?}");
 
-    // Made by hand, of a file that is named besides.
+    // A ConfigMap created by hand from a file that is passed too.
     let own = settings.replace("two", "1");
     let with = |brokers: &[File<'_>]| {
         let files = Files { descriptions: &description, brokers, ..Files::default() };
@@ -121,13 +121,13 @@ fn config_maps_may_be_made_of_files() {
     assert_eq!(shape(&imported), "1001@kafka-0 1002@kafka-1 | 1@zk | 1");
     assert_eq!(imported.cluster.kafka.brokers[1].config.num_partitions, 6);
     let errors = with(&[]).unwrap_err();
-    let expected = "k8s/kafka.yaml:10: `kafka` has its settings in the config map `settings`, which is in none of the files: name its \
-                    file too, or the server.properties that it is made of";
+    let expected = "k8s/kafka.yaml:10: `kafka` has its settings in the ConfigMap `settings`, which is not in these files: also \
+         pass its manifest, or the server.properties it is built from";
     assert_eq!(errors[0].to_string(), expected);
 }
 
 #[test]
-fn a_file_beside_containers_that_have_their_settings_is_refused() {
+fn an_unused_property_file_is_rejected() {
     let kafka =
         "services: {kafka: {image: 'confluentinc/cp-kafka:7.3.2', environment: {KAFKA_ZOOKEEPER_CONNECT: 'zk:2181'}}}";
     let files = Files {
@@ -143,31 +143,31 @@ fn a_file_beside_containers_that_have_their_settings_is_refused() {
 }
 
 #[test]
-fn releases_know_the_modes_of_their_time() {
+fn the_version_determines_which_modes_are_available() {
     let kafka = |tag: &str, rest: &str| {
         format!(
             "services: {{kafka: {{image: 'bitnami/kafka:{tag}', environment: {{KAFKA_CFG_PROCESS_ROLES: 'broker,controller', \
              KAFKA_CFG_NODE_ID: 3, {rest}}}}}}}"
         )
     };
-    // Before there was a KRaft mode, its options were none.
+    // Versions before KRaft ignore its properties.
     let old = read(&kafka("2.5.0", "KAFKA_CFG_ZOOKEEPER_CONNECT: 'zk:2181'"));
     assert_eq!((shape(&old).as_str(), old.cluster.kafka.version.as_str()), ("1001@kafka | 1@zk | 1", "2.5.0"));
     assert!(old.remarks()[0].contains("has no KRaft mode and ignores `process.roles`"), "{:?}", old.remarks());
-    // The first releases with it are not known here.
+    // The first KRaft versions are not simulated.
     let early = read(&kafka("3.4.1", "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS: '3@kafka:9093'"));
     assert_eq!(early.cluster.kafka.version, "3.6.0");
     assert!(early.remarks()[0].contains("3.4.1, whose KRaft mode is not simulated"), "{:?}", early.remarks());
 }
 
 #[test]
-fn a_broker_may_be_told_by_its_id_and_stand_beside_a_server_of_another_name() {
+fn a_broker_named_by_its_id_may_share_a_host_with_zookeeper() {
     let broker =
         "broker.id=<id>\nlisteners=PLAINTEXT://10.0.0.1<id>:9092\nzookeeper.connect=10.0.0.11:2181,10.0.0.12:2181\n";
     let zoo = "dataDir=/data\ninitLimit=5\nsyncLimit=2\nserver.1=node-a:2888:3888\nserver.2=node-b:2888:3888\n";
     let imported = imported(files(&[("b", broker)], &[("zoo.cfg", zoo)], &Answers::default()));
     assert_eq!(shape(&imported), "1@node-a 2@node-b | 1@node-a 2@node-b | 1 2");
-    // Another variable that only begins alike is another one.
+    // A variable that only shares a prefix with the placeholder is not replaced.
     let broker = "broker.id=$ID\nadvertised.listeners=PLAINTEXT://$ID_OF_HOST:9092\nzookeeper.connect=zk:2181\n";
     let imported = imported_alone(broker);
     assert_eq!(shape(&imported), "1@kafka1 | 1@zk | 1");
@@ -227,7 +227,7 @@ fn config_maps_are_looked_for_beside_the_manifests() {
         imported.remarks().join("\n")
     };
     let made = read(&|path| (path == "k8s/config/server.properties").then(|| own.to_owned()));
-    assert!(made.contains("`settings` is made of `config/server.properties` beside it"), "{made}");
+    assert!(made.contains("`settings` is built from `config/server.properties`"), "{made}");
     let map = "kind: ConfigMap\nmetadata: {name: settings}\ndata:\n  server.properties: |\n    num.partitions=6\n    zookeeper.connect=zk:2181\n";
     let told = read(&|path| (path == "k8s/./").then(|| format!("kind: Service\n---\n{map}")));
     assert!(told.contains("`settings` comes from another manifest in the same directory"), "{told}");
@@ -299,7 +299,7 @@ fn a_service_with_an_id_has_no_second_container() {
 }
 
 #[test]
-fn what_an_image_writes_anew_does_not_count() {
+fn a_file_that_the_image_regenerates_is_ignored() {
     let env =
         "          env: [{name: KAFKA_ZOOKEEPER_CONNECT, value: 'zk:2181'}, {name: KAFKA_NUM_PARTITIONS, value: '3'}]";
     let pod =
@@ -395,7 +395,7 @@ fn a_file_that_is_mounted_by_a_path_of_another_machine_is_found_and_may_be_named
 }
 
 #[test]
-fn what_kubectl_prints_is_read_and_mixed_releases_are_told() {
+fn kubectl_output_is_imported_and_mixed_versions_are_reported() {
     let item = |id: u8, release: &str| {
         format!(
             "- apiVersion: v1\n  kind: ReplicationController\n  metadata:\n    name: kafka{id}\n    note: '[\n      1\n    ]'\n  \
@@ -420,7 +420,7 @@ fn a_resource_that_a_script_applies_is_its_cluster() {
 }
 
 #[test]
-fn later_values_go_before_earlier_ones_and_all_before_those_of_the_chart() {
+fn later_values_override_earlier_ones_and_the_chart_defaults() {
     let own = "brokers: 1\nconfigurationOverrides:\n  min.insync.replicas: 2\n  num.partition: 1\n";
     let beside = |path: &str| (path == "charts/cp-kafka/values.yaml").then(|| own.to_owned());
     let named = [("values.yaml", "cp-kafka: {brokers: 2}\n"), ("prod.yaml", "cp-kafka: {brokers: 4}\n")];

@@ -1,4 +1,4 @@
-//! Who copies records from one cluster into another, as far as files other than MirrorMaker's own say it.
+//! Replication between clusters that is declared in files other than `mm2.properties`.
 
 use models::id::ClusterId;
 
@@ -9,47 +9,47 @@ use super::{Findings, Place, mirror_maker};
 use crate::mirror::{LagBound, Mirror};
 use crate::scenario::Scenario;
 
-/// The port of a broker whose address names none.
+/// Default broker port.
 const BROKER_PORT: u16 = 9092;
-/// What people call the cluster that is copied.
+/// Common names for a source cluster.
 const ORIGINS: &[&str] = &["source", "src", "origin", "primary", "active", "main", "prod", "production"];
 
-/// A process that copies records from one cluster into another.
+/// A process that replicates records from one cluster to another.
 pub(super) enum Copier {
-    /// By a configuration in the words of MirrorMaker's own file, which the user has named.
+    /// A MirrorMaker 2 configuration that the user passed explicitly.
     Told(Source),
-    /// By one that other files bring in.
+    /// A MirrorMaker 2 configuration that other files refer to.
     Found(Source),
-    /// By another tool.
+    /// Another replication tool.
     Other(Other),
 }
 
-/// What is known of a copy that another tool than MirrorMaker 2 makes.
+/// Replication by a tool other than MirrorMaker 2.
 #[derive(Debug)]
 pub(super) struct Other {
-    /// What the process is called.
+    /// Name of the process.
     pub(super) name: String,
     pub(super) file: String,
     pub(super) line: usize,
-    /// Brokers of the cluster that it reads; none if nothing says so.
+    /// Bootstrap servers of the source cluster. Empty if unknown.
     pub(super) from: Vec<String>,
-    /// Brokers of the cluster that it writes to; none if nothing says so.
+    /// Bootstrap servers of the target cluster. Empty if unknown.
     pub(super) to: Vec<String>,
 }
 
-/// The same between two clusters.
+/// An `Other` whose source and target clusters have been resolved.
 #[derive(Debug)]
 pub(super) struct Copy {
     file: String,
     line: usize,
     from: ClusterId,
     to: ClusterId,
-    /// What is said of it.
+    /// The assumption to report.
     text: String,
 }
 
 impl Other {
-    /// Finds its clusters among those of the files. Nothing comes of it where there is one cluster only.
+    /// Resolves the source and target among the imported clusters. Returns `None` if there is only one cluster.
     pub(super) fn between(self, parts: &[(String, Group)], findings: &mut Findings) -> Option<Copy> {
         let place = Place { file: &self.file, line: self.line };
         let find = |servers: &[String]| parts.iter().position(|(_, group)| is_reached(group, servers));
@@ -65,15 +65,15 @@ impl Other {
             return None;
         }
         let (Some(from), Some(to)) = (from, to.filter(|to| Some(*to) != from)) else {
-            findings.assume(place, format!("skipping `{}`: no file says what it replicates", self.name));
+            findings.assume(place, format!("skipping `{}`: no file specifies what it replicates", self.name));
             return None;
         };
-        // Workers that say where they live, and not what they read, may live at either end.
+        // Workers that specify only their own cluster may be at either end of the flow.
         let is_origin = |part: usize| ORIGINS.contains(&parts[part].0.as_str());
         let is_turned = self.from.is_empty() && is_origin(to) && !is_origin(from);
         let (from, to) = if is_turned { (to, from) } else { (from, to) };
         let text = format!(
-            "`{}` copies everything from {} to {}, as MirrorMaker 2 does",
+            "simulating `{}` as a MirrorMaker 2 flow of all topics from {} to {}",
             self.name, parts[from].0, parts[to].0
         );
         Some(Copy { file: self.file, line: self.line, from: ClusterId(from as u8), to: ClusterId(to as u8), text })
@@ -81,7 +81,7 @@ impl Other {
 }
 
 impl Copy {
-    /// The mirror that does it; `None` if there is one between these clusters, or none could work.
+    /// Returns the equivalent flow, or `None` if one already exists between these clusters or it could not work.
     pub(super) fn mirror(&self, scenario: &mut Scenario, findings: &mut Findings) -> Option<Mirror> {
         let (from, to) = (self.from, self.to);
         if scenario.mirrors.iter().any(|mirror| (mirror.from, mirror.to) == (from, to)) {
@@ -105,7 +105,7 @@ impl Copy {
     }
 }
 
-/// Whether a broker of these listens on a port of `servers`, whatever their names.
+/// Whether any broker of `group` listens on a port in `servers`, regardless of host name.
 pub(super) fn shares_port(group: &Group, servers: &[String]) -> bool {
     let port = |text: &str| Endpoint::parse(text.rsplit("://").next()?, BROKER_PORT).map(|endpoint| endpoint.port);
     let listeners = |broker: &Source| -> Vec<Option<u16>> {
@@ -116,7 +116,7 @@ pub(super) fn shares_port(group: &Group, servers: &[String]) -> bool {
     servers.iter().any(|server| ports.contains(&port(server)))
 }
 
-/// Whether a client that is told `servers` gets to a broker of these.
+/// Whether a client that bootstraps from `servers` reaches a broker of `group`.
 pub(super) fn is_reached(group: &Group, servers: &[String]) -> bool {
     servers.iter().any(|server| {
         let server = server.rsplit("://").next().unwrap_or_default();
@@ -124,7 +124,8 @@ pub(super) fn is_reached(group: &Group, servers: &[String]) -> bool {
     })
 }
 
-/// An operator's service for all brokers: Strimzi's `NAME-kafka-bootstrap.NAMESPACE`, or Confluent's `NAME.NAMESPACE`.
+/// Whether `server` is an operator's bootstrap service: Strimzi's `NAME-kafka-bootstrap.NAMESPACE` or Confluent's
+/// `NAME.NAMESPACE`.
 fn is_of_operator(group: &Group, server: &str) -> bool {
     let Some((name, namespace)) = group.called.as_deref().and_then(|called| called.split_once('/')) else {
         return false;
@@ -140,7 +141,7 @@ fn answers(broker: &Source, server: &str) -> bool {
     let mut told = addresses.iter().filter_map(|option| broker.value(option)).flat_map(|text| text.split(','));
     let Some(endpoint) = Endpoint::parse(server, BROKER_PORT) else { return false };
     if !endpoint.is_known() {
-        // Everybody is `localhost`: the port tells them apart.
+        // All brokers are on `localhost`, so only the port distinguishes them.
         let listeners = ["advertised.listeners", "listeners"].iter().filter_map(|option| broker.value(option));
         let mut listeners = listeners.flat_map(|text| text.split(',')).peekable();
         let plain = || broker.value("port").map_or(Some(BROKER_PORT), |port| port.parse().ok());
@@ -152,7 +153,7 @@ fn answers(broker: &Source, server: &str) -> bool {
     }
     let host = endpoint.host.as_str();
     let is_pod = |machine: &str| {
-        // A service is called like the set of its pods.
+        // A service has the same name as its StatefulSet.
         let number =
             machine.strip_prefix(host.split('.').next().unwrap_or_default()).and_then(|rest| rest.strip_prefix('-'));
         number.is_some_and(|number| !number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit()))
@@ -163,7 +164,7 @@ fn answers(broker: &Source, server: &str) -> bool {
 }
 
 impl Copier {
-    /// Calls hosts by the names of their services.
+    /// Replaces host aliases with service names.
     pub(super) fn rename(&mut self, aliases: &std::collections::BTreeMap<String, String>) {
         let renamed = |text: &mut String| *text = super::container::rename(text, aliases);
         match self {

@@ -11,7 +11,7 @@ use super::{
 };
 use crate::yaml::node::{self, Node, Value};
 
-/// How an encrypted value begins.
+/// Prefix of a value encrypted by sops.
 const ENCRYPTED: &str = "ENC[AES256_GCM,";
 
 /// Start of the line that names each file where [`Beside`] returns several as one text.
@@ -23,7 +23,7 @@ pub(super) struct Document<'a> {
     pub(super) node: Node,
 }
 
-/// What was found in the files.
+/// The clusters and replication flows found in the files.
 #[derive(Default)]
 pub(super) struct Read {
     pub(super) groups: Vec<Group>,
@@ -31,12 +31,12 @@ pub(super) struct Read {
     pub(super) lines: Lines,
 }
 
-/// Files that were put together as if they were one: each with the number of lines before it.
+/// Line offsets of files that were concatenated: each file with the number of lines before it.
 #[derive(Debug, Default)]
 pub(super) struct Lines(pub(super) Vec<(String, usize)>);
 
 impl Lines {
-    /// Names the file in which something really stands.
+    /// Maps a position in the concatenated text back to its file and line.
     pub(super) fn place(&self, file: &mut String, line: &mut usize) {
         if self.0.first().is_none_or(|(first, _)| first != file) {
             return;
@@ -48,8 +48,8 @@ impl Lines {
     }
 }
 
-/// Reads files. `own` are property files of processes that they describe; `are_several` is whether it is known from elsewhere that
-/// they describe several clusters.
+/// Imports cluster descriptions. `own` holds property files of the described processes. `are_several` is set if the
+/// files are already known to describe several clusters.
 pub(super) fn read(
     files: &[File<'_>],
     own: &[File<'_>],
@@ -62,7 +62,7 @@ pub(super) fn read(
     for (file, text) in files {
         if let Some(at) = text.find(ENCRYPTED) {
             let line = text[..at].matches('\n').count() + 1;
-            let what = "values here are encrypted, by sops it seems: name what `sops --decrypt` prints";
+            let what = "this file appears to be encrypted with sops: pass the output of `sops --decrypt`";
             findings.error(Place { file, line }, what);
         }
         match node::documents(text) {
@@ -70,13 +70,13 @@ pub(super) fn read(
             Ok(nodes) => documents.extend(nodes.into_iter().flat_map(objects).map(|node| Document { file, node })),
             Err(_) if helm::is_template(text) => findings.error(
                 Place { file, line: 1 },
-                "a template of Helm is no YAML yet: name the chart's values, or what `helm template` prints",
+                "this is a Helm template, not YAML: pass the chart's values or the output of `helm template`",
             ),
             Err((at, message)) => findings.error(Place { file, line: at.line }, message + placeholders::hint(text)),
         }
     }
     if let (Some(file), true) = (empty, documents.is_empty()) {
-        findings.error(Place { file, line: 1 }, "the file is empty, but for comments perhaps");
+        findings.error(Place { file, line: 1 }, "the file is empty or contains only comments");
     }
     if !findings.errors.is_empty() {
         return Read::default();
@@ -148,7 +148,7 @@ fn missing_parts<'a>(
     };
     let mut missing = Vec::new();
     for (file, text) in neighbours {
-        // The user did not name these files, so one that is no YAML is no error.
+        // The user did not pass these files, so invalid YAML is not an error.
         let nodes = node::documents(text).unwrap_or_default().into_iter();
         for node in nodes.filter(|node| is_pool(node) || lacks_quorum && confluent::is_quorum(node)) {
             let (kind, name) = (node.text("kind").unwrap_or_default(), resources::name(&node).unwrap_or_default());
@@ -160,7 +160,7 @@ fn missing_parts<'a>(
     missing
 }
 
-/// The objects of a list, as `kubectl get -o yaml` prints it; any other document itself.
+/// Returns the items of a `List` as printed by `kubectl get -o yaml`, or else the document itself.
 fn objects(document: Node) -> Vec<Node> {
     match document.get("items").filter(|_| document.text("kind") == Some("List")) {
         Some(items) => items.items().to_vec(),
@@ -168,11 +168,11 @@ fn objects(document: Node) -> Vec<Node> {
     }
 }
 
-/// What is said of a file that is none of those.
-pub(super) const EXPECTED: &str = "expected a docker-compose file with `services`, a Kafka resource of Strimzi, Confluent or \
-                                   Event Streams, values of a Helm chart for Kafka, or a stateful set of Kubernetes; of a chart of your own name what `helm template` prints";
+/// Error for a file in none of the supported formats.
+pub(super) const EXPECTED: &str = "expected a docker-compose file with `services`, a Kafka resource (Strimzi, Confluent or Event Streams), Helm \
+     values for a Kafka chart, or a Kubernetes StatefulSet; for a custom chart, pass the output of `helm template`";
 
-/// Whether all documents of a text are `other` things than what describes clusters.
+/// Whether every document in `text` satisfies `other` and none describes a cluster.
 pub(super) fn is_unknown(text: &str, other: fn(&Node) -> bool) -> bool {
     let known = [strimzi::is_kafka, confluent::is_its, helm::is_values, compose::is_compose, kubernetes::is_workload];
     let documents = node::documents(text).unwrap_or_default();
@@ -180,7 +180,7 @@ pub(super) fn is_unknown(text: &str, other: fn(&Node) -> bool) -> bool {
     documents.iter().any(|node| !is_nothing(node)) && documents.iter().all(|node| is_nothing(node) || is_other(node))
 }
 
-/// Whether a document holds no value: comments are none.
+/// Whether a document is empty apart from comments.
 fn is_nothing(node: &Node) -> bool {
     matches!(&node.value, Value::Scalar(text) if text.trim().is_empty())
 }

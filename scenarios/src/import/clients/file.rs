@@ -1,4 +1,4 @@
-//! One client property file: which client it configures, and which of its lines are simulated.
+//! Parses one client property file and determines which kind of client it configures.
 
 use models::kafka::config::{ConsumerConfig, ProducerConfig};
 use models::options::OptionError;
@@ -10,9 +10,9 @@ use crate::{NotSimulated, librdkafka};
 
 /// Suffixes of properties that identify a client or its data format and do not change its behaviour.
 const IDENTITY: &[&str] = &["bootstrap.servers", "client.id", "serializer"];
-/// Properties that the model lacks and that only producers have.
+/// Producer-only properties that are not simulated.
 const OF_PRODUCERS: &[&str] = &["transactional.id"];
-/// Properties that the model lacks and that only consumers have.
+/// Consumer-only properties that are not simulated.
 const OF_CONSUMERS: &[&str] = &["isolation.level", "group.protocol", "group.instance.id"];
 /// Properties whose placeholders need no default: any group name will do, and racks follow from the sites.
 const MAY_BE_OPEN: &[&str] = &[consumers::GROUP, consumers::RACK];

@@ -40,7 +40,7 @@ const OTHER_PROGRAMS: &[&str] = &[
     "kafkastore.",
     "serializer.class",
 ];
-/// Prefixes of properties that an application has and the REST Proxy has not. Both may name a Schema Registry.
+/// Prefixes of properties that distinguish an application from the REST Proxy. Both may refer to a Schema Registry.
 const APPLICATIONS: &[&str] = &["acks", "group.id", "value.serializer", "value.deserializer", "transactional.id"];
 
 /// Whether a file configures a client. `has` reports whether a property starts with one of the given prefixes.

@@ -8,7 +8,7 @@ use crate::librdkafka;
 use crate::scenario::Scenario;
 
 const IN_FLIGHT: &str = "max.in.flight.requests.per.connection";
-/// Most requests in flight for which a broker keeps an idempotent producer's order (KIP-98).
+/// Maximum in-flight requests for which a broker preserves an idempotent producer's order (KIP-98).
 const MAX_IDEMPOTENT_IN_FLIGHT: u32 = 5;
 
 /// Whether a simulated producer reads the Java property `name`.
