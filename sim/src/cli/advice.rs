@@ -1,4 +1,4 @@
-//! Warnings of settings that are valid and dangerous, for every command that is given a cluster.
+//! Warnings about valid but dangerous settings, shared by all commands that take a cluster.
 
 use std::io::{self, Write};
 
@@ -27,7 +27,7 @@ pub(super) fn further_warnings(scenario: &Scenario, remarks: &[String]) -> Vec<S
     warnings(scenario).into_iter().filter(is_new).collect()
 }
 
-/// Prints them on top of a report.
+/// Prints the warnings that are not in `remarks`, before a report.
 ///
 /// # Errors
 /// The output cannot be written.

@@ -1,4 +1,4 @@
-//! Commands, and the flags of a run as typed: checked for shape, nothing decided. Each other command has its flags beside it.
+//! The subcommands, and the flags of `sim run`. The flags of other commands are defined in their own modules.
 
 use std::path::PathBuf;
 
@@ -34,17 +34,18 @@ use super::tell::OutputFlags;
 
 /// Faultline: a deterministic network-partition simulator for Kafka.
 ///
-/// A run is a pure function of scenario and seed. Without a subcommand, `sim --seed N` is `sim run stretch-cluster --seed N`.
+/// The same scenario and seed always give the same run. Without a subcommand, `sim --seed N` means `sim run
+/// stretch-cluster --seed N`.
 ///
-/// Exit status: 0 PASS or DEGRADED, 1 FAIL or a missed CI gate, 2 bad input, 3 internal error or
-/// a recorded run that goes otherwise, 130 interrupted, 143 ended by SIGTERM.
+/// Exit status: 0 PASS or DEGRADED, 1 FAIL or a missed CI gate, 2 bad input, 3 internal error or a replay that diverges
+/// from its recording, 130 interrupted, 143 terminated by SIGTERM.
 #[derive(Debug, Parser)]
 #[command(name = "sim", version = crate::VERSION, args_conflicts_with_subcommands = true, max_term_width = 120)]
 pub struct Cli {
-    /// What to do.
+    /// The subcommand.
     #[command(subcommand)]
     pub command: Option<Command>,
-    /// Without a subcommand: how to run `stretch-cluster`.
+    /// Run flags for `stretch-cluster`, used without a subcommand.
     #[command(flatten)]
     pub run: RunFlags,
     /// Without a subcommand: settings to override.
@@ -52,7 +53,7 @@ pub struct Cli {
     pub set: SetArgs,
 }
 
-/// What to do.
+/// The subcommands.
 #[derive(Debug, Subcommand)]
 pub enum Command {
     /// Start here: run the standard failures for a cluster, and recommend verified changes that meet a goal.
@@ -61,7 +62,7 @@ pub enum Command {
     Audit(AuditArgs),
     /// Run a scenario once and report the verdict, the impact on clients, the causes and the timeline.
     Run(RunArgs),
-    /// Repeat a recorded run, verify it at every checkpoint, and name the first difference; or look at it at any moment.
+    /// Replay a recorded run and verify it at every checkpoint, or inspect its state at any point in time.
     Replay(ReplayArgs),
     /// Write a run as one HTML file: verdict, topology, swimlanes, charts and timeline.
     ///
@@ -71,14 +72,16 @@ pub enum Command {
     Explain(ExplainArgs),
     /// Show the inputs in which two runs differ, their first differing event, and the result of each.
     Diff(DiffArgs),
-    /// Where did it become likely? Run many futures from moments of a failing run and plot how many break the same law.
+    /// Find when a failure became likely: fork a failing run at several points and plot the failure probability.
     Odds(OddsArgs),
-    /// Make a failing run small: fewest faults, hosts and clients, shortest times, while the same law breaks. Writes a replay file
-    /// and a scenario file.
+    /// Minimise a failing run to the fewest faults, hosts and clients and the shortest times that still violate the
+    /// same invariant.
+    ///
+    /// Writes a replay file and a scenario file.
     ///
     /// Exit status: 0 shrunk, 1 the run does not fail, 2 bad input, 3 internal error.
     Shrink(ShrinkArgs),
-    /// Run many schedules drawn from seeds, keep what they broke, group it, and name the smallest seed of each failure.
+    /// Run many randomly generated fault schedules, group the failures, and report the smallest seed of each.
     Fuzz(FuzzArgs),
     /// Run many seeds of one scenario and print the range of outage, loss and recovery, with the worst seed.
     Survey(SurveyArgs),
@@ -88,44 +91,46 @@ pub enum Command {
     Compare(CompareArgs),
     /// Compare disaster recovery strategies: RTO, RPO, lost records, failback and running cost.
     Dr(DrArgs),
-    /// Simulate runs of real ZooKeeper, Kafka and MirrorMaker that were measured, and print where the models agree with them.
+    /// Validate the simulator against measured runs of real ZooKeeper, Kafka and MirrorMaker clusters.
     Fidelity(FidelityArgs),
-    /// Make a scenario file of your own cluster's files: `server.properties` and `zoo.cfg`, docker-compose, Strimzi; or of an
-    /// experiment that was written for another tool.
+    /// Create a scenario file from your cluster's configuration (`server.properties`, `zoo.cfg`, docker-compose,
+    /// Strimzi) or from another tool's chaos experiment.
     Import(ImportArgs),
-    /// Write a schedule for another tool, with what undoes it: Chaos Mesh, Chaos Toolkit, ChaosBlade, Toxiproxy, Pumba, a shell script.
+    /// Export a fault schedule, with its rollback, for Chaos Mesh, Chaos Toolkit, ChaosBlade, Toxiproxy, Pumba or a
+    /// shell.
     ///
-    /// Exit status: 0 all written, 1 the tool cannot say some faults, 2 bad input.
+    /// Exit status: 0 all faults exported, 1 the target tool cannot express some of them, 2 bad input.
     Export(ExportArgs),
-    /// The laws that every run is judged by: what each says, and where it comes from; or all about one.
+    /// List the invariants that every run is checked against, with their sources, or describe one in detail.
+    #[command(name = "invariants", alias = "laws")]
     Laws(LawsArgs),
-    /// The schedule of a scenario on real hosts.
+    /// Run a scenario's fault schedule on real hosts.
     #[command(subcommand)]
     Bridge(BridgeCommand),
-    /// The scenarios that are built in.
+    /// List and show the built-in scenarios.
     #[command(subcommand)]
     Scenarios(ScenariosCommand),
-    /// Known defects of Kafka and ZooKeeper as switches.
+    /// List and show the known Kafka and ZooKeeper bugs that can be switched on.
     #[command(subcommand)]
     Defects(DefectsCommand),
-    /// Print the script by which a shell completes commands, flags and their values.
+    /// Print a shell completion script.
     Completions(CompletionsArgs),
-    /// Write manual pages, one for each command, for `man`.
+    /// Write a man page for each command.
     Man(ManArgs),
 }
 
-/// `sim run`.
+/// Arguments of `sim run`.
 #[derive(Debug, Args)]
 pub struct RunArgs {
-    /// The name of a built-in scenario, or a scenario file (`*.yaml`, `-` for standard input); or an experiment of another tool, as
-    /// `sim import` takes it.
+    /// A built-in scenario, a scenario file (`*.yaml`, `-` for standard input), or another tool's experiment in a
+    /// format that `sim import` accepts.
     ///
-    /// With files of your own cluster, its faults hit that cluster.
+    /// If you also pass your own cluster's files, the scenario's faults are applied to that cluster.
     pub scenario: Option<String>,
-    /// Or an operator's own files.
+    /// Configuration files of the user's own cluster.
     #[command(flatten)]
     pub cluster: ClusterArgs,
-    /// How to run it.
+    /// Run flags.
     #[command(flatten)]
     pub flags: RunFlags,
 }
@@ -133,33 +138,33 @@ pub struct RunArgs {
 /// Flags of a run.
 #[derive(Debug, Args)]
 pub struct RunFlags {
-    /// The seed: it decides the schedule and every draw of the run. Default: 0, or the first that shows what the scenario
-    /// demonstrates.
+    /// Seed for the fault schedule and all other randomness. Default: 0, or the first seed that reproduces the
+    /// scenario's known bug.
     #[arg(long)]
     pub seed: Option<u64>,
-    /// Another seed for the start-up: runs that share it begin alike, whatever `--seed` is.
+    /// Separate seed for the warm-up. Runs that share it start identically, regardless of `--seed`.
     #[arg(long, value_name = "SEED")]
     pub start_up_seed: Option<u64>,
     /// Output format.
     #[command(flatten)]
     pub output: OutputFlags,
-    /// Run it twice instead, compare event by event, and name the first difference. Exit status 3 if there is one.
+    /// Run twice, compare event by event, and report the first difference. Exits with status 3 if the runs differ.
     #[arg(long, conflicts_with = "record")]
     pub check_determinism: bool,
-    /// Write a replay file, whatever the outcome. A failing run writes one in any case.
+    /// Write a replay file even if the run passes. A failing run always writes one.
     #[arg(long, value_name = "FILE")]
     pub record: Option<PathBuf>,
     /// Write the result in six parts: scenario, steps, expected, observed, cause, remedy. As JSON if the name ends in `.json`.
     #[arg(long, value_name = "FILE", conflicts_with = "check_determinism")]
     pub result: Option<PathBuf>,
-    /// Write what came of an experiment of the Chaos Toolkit as its journal, for `chaos report`. The run goes on past broken laws, as that
-    /// tool would.
+    /// Write the result of a Chaos Toolkit experiment as a journal for `chaos report`. Like Chaos Toolkit, the run
+    /// continues after invariant violations.
     #[arg(long, value_name = "FILE", conflicts_with = "check_determinism")]
     pub journal: Option<PathBuf>,
-    /// Go on past broken laws, to see what follows from them. Verdict and exit status still tell of them.
+    /// Continue after invariant violations to see their consequences. They still count in the verdict and exit status.
     #[arg(long, conflicts_with = "check_determinism")]
     pub keep_going: bool,
-    /// What happens, if not what the scenario says.
+    /// Faults that replace the scenario's own.
     #[command(flatten)]
     pub cut: CutArgs,
     /// Changes to the scenario.
@@ -171,7 +176,7 @@ pub struct RunFlags {
 }
 
 impl RunFlags {
-    /// Both seeds of a run of this scenario.
+    /// Returns the warm-up seed and the fault seed for a run of `scenario`.
     pub fn seeds(&self, scenario: &Scenario) -> Seeds {
         let seed = self.seed.unwrap_or_else(|| defects::first_seed(scenario));
         Seeds { start_up: self.start_up_seed.unwrap_or(seed), faults: seed }
@@ -181,8 +186,8 @@ impl RunFlags {
 /// Output format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Format {
-    /// For people.
+    /// Human-readable text.
     Text,
-    /// JSON Lines, as `docs/json-lines.md` describes.
+    /// JSON Lines, described in `docs/json-lines.md`.
     Json,
 }

@@ -23,14 +23,14 @@ use crate::page::Command;
 use crate::report::answer::Status;
 use crate::report::command::command;
 
-/// Most seeds per failure.
+/// Maximum number of seeds per failure.
 const MOST_SEEDS: u64 = 1_000;
 /// Longest outage that a goal may allow. Every failure is simulated for longer than that.
 const LONGEST_GOAL: Span = Span::from_secs(3_600);
 /// Partitions per broker in the default workload, so that every broker leads and follows.
 const PARTITIONS_PER_BROKER: usize = 2;
 
-/// `sim audit`.
+/// Arguments of `sim audit`.
 #[derive(Debug, Args)]
 pub struct AuditArgs {
     /// A built-in scenario or a scenario file. Its cluster and clients are audited; its faults and expectations are not used.
@@ -39,7 +39,7 @@ pub struct AuditArgs {
     /// Seeds `A..B` for each failure, B excluded.
     #[arg(long, default_value = "0..3", value_parser = |text: &str| seeds_up_to(text, MOST_SEEDS))]
     pub seeds: (u64, u64),
-    /// Runs at a time; 0 is one per core.
+    /// Number of parallel runs; 0 means one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
     /// Output format.
@@ -51,7 +51,7 @@ pub struct AuditArgs {
     /// Write the recommended cluster as a scenario file.
     #[arg(long, short, visible_alias = "output", value_name = "FILE")]
     pub out: Option<PathBuf>,
-    /// Run nothing: print one failure, such as `london-lost`, as a scenario file for `sim run -`.
+    /// Print one failure, such as `london-lost`, as a scenario file for `sim run -`, without running anything.
     #[arg(long, value_name = "FAILURE")]
     pub show: Option<String>,
     /// The failures that the cluster must survive.
@@ -64,16 +64,16 @@ pub struct AuditArgs {
         help_heading = "Goal"
     )]
     pub survive: Vec<Kind>,
-    /// Time within which writes must be back.
+    /// Maximum time until writes resume.
     #[arg(long, value_name = "SPAN", default_value = "60s", value_parser = gate::span, help_heading = "Goal")]
     pub max_outage: Span,
-    /// Most acknowledged records that may be lost.
+    /// Maximum number of acknowledged records that may be lost.
     #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Goal")]
     pub max_lost: u64,
     /// Exit with status 1 if the cluster misses the goal.
     #[arg(long, help_heading = "Goal")]
     pub check: bool,
-    /// Or an operator's own files.
+    /// Configuration files of the user's own cluster.
     #[command(flatten)]
     pub cluster: ClusterArgs,
     /// Changes to the workload.
@@ -150,7 +150,7 @@ pub(super) fn audit(args: &AuditArgs) -> Result<Exit, Failure> {
         .despite([page, written].into_iter().filter_map(Result::err)))
 }
 
-/// The cluster with a workload that is just large enough: every producer writes to every partition once a second.
+/// Returns the cluster with a minimal workload: every producer writes to every partition once a second.
 fn prepare(scenario: Scenario, args: &AuditArgs) -> Result<Scenario, Failure> {
     audit::check(&scenario).map_err(|why| Failure::Input(format!("{} cannot be audited: {why}", scenario.name)))?;
     if args.changes.duration.is_some() {
@@ -175,7 +175,7 @@ fn prepare(scenario: Scenario, args: &AuditArgs) -> Result<Scenario, Failure> {
     Ok(cluster)
 }
 
-/// Path and content of the files that describe the cluster.
+/// Returns the path and content of each file that describes the cluster.
 fn read_files(args: &AuditArgs) -> Result<Vec<(String, String)>, Failure> {
     let ClusterArgs { cluster, server_properties, zoo_cfg, .. } = &args.cluster;
     let scenario = args.scenario.iter().filter(|name| Path::new(name).is_file());
@@ -183,7 +183,7 @@ fn read_files(args: &AuditArgs) -> Result<Vec<(String, String)>, Failure> {
     for pattern in cluster.iter().chain(server_properties).chain(zoo_cfg).chain(scenario) {
         for path in cluster::expand(pattern)? {
             for path in if path.is_dir() { cluster::within(&path).unwrap_or_default() } else { vec![path] } {
-                // A file that is no text, such as a key store, has no line to edit.
+                // A binary file, such as a key store, has no lines to edit.
                 files.extend(input::read_properties(&path).ok().map(|text| (path.display().to_string(), text)));
             }
         }
@@ -191,7 +191,8 @@ fn read_files(args: &AuditArgs) -> Result<Vec<(String, String)>, Failure> {
     Ok(files)
 }
 
-/// The command that runs the first missed failure, or else the worst one, with its timeline.
+/// Returns commands to try next: one that shows the timeline of the first missed (or else the worst) failure, and one
+/// with a stricter goal.
 fn follow_up(chosen: &[String], matrix: &[Outcome]) -> Vec<Command> {
     let worst = matrix.iter().rev().max_by_key(|outcome| (outcome.meets_goal == Some(false), outcome.status));
     let same = [vec!["audit".to_owned()], chosen.to_vec(), repeat::options::<Changes>(&[])].concat();

@@ -1,4 +1,4 @@
-//! Many runs on several threads.
+//! Runs many simulations on several threads.
 
 use std::collections::BTreeMap;
 use std::num::NonZero;
@@ -15,16 +15,17 @@ pub(super) use super::signal::interruptible;
 use super::{Exit, Failure, output};
 use crate::run::{Finished, Run};
 
-/// More threads than this gain nothing where there are fewer cores, and the system may refuse them. No result depends on their number.
+/// Maximum number of threads, unless there are more cores. More gain nothing, and the system may refuse them. Results
+/// do not depend on the thread count.
 const MOST_THREADS: usize = 256;
 
-/// Threads for `--jobs`: 0 is one per core.
+/// Returns the number of threads for `--jobs`; 0 means one per core.
 pub(super) fn threads(jobs: usize) -> usize {
     let cores = std::thread::available_parallelism().map_or(1, NonZero::get);
     if jobs == 0 { cores } else { jobs.min(cores.max(MOST_THREADS)) }
 }
 
-/// Long work: it shows signs of life, and Ctrl-C or SIGTERM ends it with what is done by then.
+/// A long-running batch of runs. It shows progress, and stops with partial results on Ctrl-C or SIGTERM.
 pub(super) struct Work {
     jobs: usize,
     progress: SignOfLife,
@@ -32,10 +33,10 @@ pub(super) struct Work {
 }
 
 impl Work {
-    /// Nothing of `total` runs is done. `jobs` of them go on at a time; 0 is one per core.
+    /// Creates a batch of `total` runs, with `jobs` in parallel (0 means one per core).
     ///
     /// # Errors
-    /// Signals cannot be listened to.
+    /// The signal handlers cannot be installed.
     pub(super) fn new(total: u64, jobs: usize) -> Result<Self, Failure> {
         Ok(Self { jobs: threads(jobs), progress: SignOfLife::new(total, "runs"), stop: interruptible()? })
     }
@@ -45,13 +46,13 @@ impl Work {
         self.progress.expect(count);
     }
 
-    /// Whether it is to end early.
+    /// Returns whether a signal asked the batch to stop.
     pub(super) fn is_interrupted(&self) -> bool {
         self.stop.load(Ordering::Relaxed)
     }
 
-    /// Calls `task` with every number of `numbers`, and returns the results by number. Once it is to end early none is begun any more, and
-    /// theirs are missing.
+    /// Calls `task` with every number in `numbers` and returns the results by number. After an interrupt, no new task
+    /// starts, so some results are missing.
     pub(super) fn map<T: Send>(&self, numbers: Range<u64>, task: impl Fn(u64) -> T + Sync) -> BTreeMap<u64, T> {
         let next = AtomicU64::new(numbers.start);
         let done: Mutex<BTreeMap<u64, T>> = Mutex::new(BTreeMap::new());
@@ -73,12 +74,12 @@ impl Work {
         done.into_inner().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Prints something while the work goes on.
+    /// Calls `print` without garbling the progress line.
     pub(super) fn aside<T>(&self, print: impl FnOnce() -> T) -> T {
         self.progress.aside(print)
     }
 
-    /// Ends the signs of life. Where the work ended early, that is said, and is how the command ends.
+    /// Ends the progress display. If the batch was interrupted, reports that and returns the exit status.
     pub(super) fn end(self) -> Option<Exit> {
         let is_interrupted = self.is_interrupted();
         let how_far = self.progress.end();
@@ -89,13 +90,13 @@ impl Work {
     }
 }
 
-/// Runs a scenario with the schedule that the seed draws, and shows every observation to `watcher`.
+/// Runs a scenario with the schedule generated from `seed`, and passes every observation to `watcher`.
 pub(super) fn watch(scenario: &Scenario, seed: u64, watcher: &mut impl FnMut(&Observed)) -> Finished {
     let schedule = Schedule::draw(scenario, seed);
     Run::new(scenario.clone(), seed, &schedule).finish(watcher, &mut |_| ControlFlow::Continue(()))
 }
 
-/// The laws that a run broke, with what happened.
+/// Returns the id and description of each invariant that a run violated.
 pub(super) fn broken(finished: &Finished) -> impl Iterator<Item = (&'static str, &str)> {
     finished.judgement.broken().map(|(law, violation)| (law, violation.what.as_str()))
 }

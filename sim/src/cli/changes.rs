@@ -1,4 +1,4 @@
-//! What several commands take: changes to a scenario, and ranges of seeds.
+//! Arguments shared by several commands: changes to a scenario, and seed ranges.
 
 use clap::Args;
 use models::time::Span;
@@ -15,10 +15,10 @@ pub struct Changes {
     /// Number of topics.
     #[arg(long, help_heading = HEADING)]
     pub topics: Option<u16>,
-    /// Partitions of each topic.
+    /// Partitions per topic.
     #[arg(long, help_heading = HEADING)]
     pub partitions: Option<u16>,
-    /// Records per second, over all producers.
+    /// Records per second, across all producers.
     #[arg(long, help_heading = HEADING)]
     pub rate: Option<u32>,
     /// Tolerate violations of this invariant and keep looking for others. Repeatable.
@@ -27,24 +27,24 @@ pub struct Changes {
 }
 
 impl Changes {
-    /// Whether anything is changed.
+    /// Returns whether any change was given.
     pub fn is_any(&self) -> bool {
         let Self { duration, topics, partitions, rate, known_breaches } = self;
         duration.is_some() || topics.is_some() || partitions.is_some() || rate.is_some() || !known_breaches.is_empty()
     }
 }
 
-/// Reads a length of time; without a unit it is in seconds, as moments are printed.
+/// Parses a duration. A number without a unit is in seconds, as in printed timestamps.
 pub(super) fn length(text: &str) -> Option<Span> {
     parse_span(text).or_else(|| parse_span(&format!("{text}s")))
 }
 
-/// Reads how many runs there are to be: of none nothing could be said.
+/// Parses a number of runs, which must be positive.
 pub(super) fn at_least_one(text: &str) -> Result<u64, String> {
     text.parse().ok().filter(|count| *count > 0).ok_or_else(|| "expected a whole number, 1 or more".to_owned())
 }
 
-/// Reads a range of seeds, `A..B`; one number is the end of a range from 0.
+/// Parses a seed range `A..B`. A single number `N` means `0..N`.
 pub(super) fn seeds(text: &str) -> Result<(u64, u64), String> {
     let expected = || "expected A..B with A < B, such as 0..200, or a count of 1 or more".to_owned();
     let (from, to) = text.split_once("..").unwrap_or(("0", text));
@@ -52,7 +52,7 @@ pub(super) fn seeds(text: &str) -> Result<(u64, u64), String> {
     if from < to { Ok((from, to)) } else { Err(expected()) }
 }
 
-/// Reads a range of seeds as [`seeds`] does, with at most `most` seeds in it.
+/// Parses a seed range like [`seeds`], allowing at most `most` seeds.
 pub(super) fn seeds_up_to(text: &str, most: u64) -> Result<(u64, u64), String> {
     let (from, to) = seeds(text)?;
     if to - from <= most { Ok((from, to)) } else { Err(format!("expected at most {most} seeds")) }

@@ -1,4 +1,4 @@
-//! Charts that people wrote themselves. `helm template` makes manifests of them, on this machine and without a cluster.
+//! Custom Helm charts. `helm template` renders them to manifests locally, without a cluster.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -8,20 +8,22 @@ use scenarios::import;
 use super::{Failure, input};
 use crate::report::command::quoted;
 
-/// The file that makes a chart of a folder.
+/// The file that marks a directory as a chart.
 const CHART: &str = "Chart.yaml";
-/// Its own values, which count whatever others are named.
+/// The chart's default values, which always apply beneath other values files.
 const VALUES: &str = "values.yaml";
-/// The folder of its templates.
+/// The chart's template directory.
 const TEMPLATES: &str = "templates";
-/// What is said of a chart where nobody can fill it in.
-const NO_HELM: &str = "a chart of Helm is no YAML yet: install `helm`, or name what `helm template` prints";
+/// Error for a chart that cannot be rendered because `helm` is missing.
+const NO_HELM: &str = "a Helm chart must be rendered first: install `helm`, or pass the output of `helm template`";
 
-/// Takes the charts out of `paths`, and the values that are named beside them. What comes back are their manifests, each with the command
-/// that prints them. Of charts whose values are known by themselves those stay, and so do single files where there is no `helm`.
+/// Removes the charts and their values files from `paths`, and returns each chart's manifests with the command that
+/// rendered them.
+///
+/// For charts with known defaults, the values files stay in `paths`. Single files also stay if `helm` is missing.
 ///
 /// # Errors
-/// A file cannot be read, or `helm` refuses a chart.
+/// A file cannot be read, or `helm` rejects a chart.
 pub(super) fn manifests(paths: &mut Vec<PathBuf>) -> Result<Vec<(String, String)>, Failure> {
     let named = paths.clone();
     paths.retain(|path| !is_brought_along(path, &named));
@@ -39,7 +41,7 @@ pub(super) fn manifests(paths: &mut Vec<PathBuf>) -> Result<Vec<(String, String)
             known.push(own);
             continue;
         }
-        // Values that lie in another of the charts are that one's.
+        // Values files inside another chart belong to that chart.
         let is_its = |path: &&PathBuf| !is_same(path, &own) && chart_of(path).is_none_or(|of| is_same(&of, chart));
         match fill_in(chart, values.iter().filter(is_its))? {
             Some(filled) => manifests.push(filled),
@@ -56,7 +58,7 @@ pub(super) fn manifests(paths: &mut Vec<PathBuf>) -> Result<Vec<(String, String)
     Ok(manifests)
 }
 
-/// Whether a path is of a chart within another one that is named too, and whose values go before its own.
+/// Returns whether `path` belongs to a subchart of another named chart, whose values take precedence.
 fn is_brought_along(path: &Path, named: &[PathBuf]) -> bool {
     let above = path.ancestors().skip(1).filter(|folder| folder.ends_with("charts")).filter_map(Path::parent).map(here);
     let mut ways = above
@@ -65,12 +67,12 @@ fn is_brought_along(path: &Path, named: &[PathBuf]) -> bool {
     ways.any(|way| named.iter().any(|path| is_same(path, &way)))
 }
 
-/// Whether a path is a chart: its folder, or a packed one.
+/// Returns whether `path` is a complete chart: a directory or an archive.
 pub(super) fn is_whole(path: &Path) -> bool {
     path.join(CHART).is_file() || path.extension().is_some_and(|ending| ending == "tgz")
 }
 
-/// The chart that is meant: by itself, by a file that says nothing without the others, or by its values.
+/// Returns the chart that `path` refers to: the chart itself, a file that is incomplete without it, or its values.
 fn chart_of(path: &Path) -> Option<PathBuf> {
     if is_whole(path) {
         return Some(path.to_owned());
@@ -82,14 +84,14 @@ fn chart_of(path: &Path) -> Option<PathBuf> {
     path.parent().map(here).filter(|folder| folder.join(CHART).is_file() && is_values(path) && is_own(folder))
 }
 
-/// The chart of which a file is a part: its `Chart.yaml`, or one of its templates.
+/// Returns the chart that contains `path` as its `Chart.yaml` or as a template.
 fn home(path: &Path) -> Option<PathBuf> {
     let of_templates = || path.ancestors().skip(1).find(|folder| folder.ends_with(TEMPLATES))?.parent();
     let folder = if path.ends_with(CHART) { path.parent() } else { of_templates() };
     folder.map(here).filter(|folder| folder.join(CHART).is_file())
 }
 
-/// The folder that a path without any means is this one.
+/// Maps the empty path to the current directory.
 fn here(folder: &Path) -> PathBuf {
     if folder.as_os_str().is_empty() { PathBuf::from(".") } else { folder.to_owned() }
 }
@@ -98,12 +100,13 @@ fn is_same(path: &Path, other: &Path) -> bool {
     path == other || path.canonicalize().is_ok_and(|path| other.canonicalize().is_ok_and(|other| path == other))
 }
 
-/// The text of a file; none if it cannot be read, which whoever needs it says.
+/// Returns the text of a file, or an empty string if it is unreadable. The code that imports the file reports the
+/// error.
 fn read(path: &Path) -> String {
     input::read(path).unwrap_or_default()
 }
 
-/// Whether a file holds values: YAML that is no object of Kubernetes.
+/// Returns whether a file holds Helm values: YAML that is not a Kubernetes object.
 fn is_values(path: &Path) -> bool {
     import::is_yaml(&path.to_string_lossy())
         && path.is_file()
@@ -111,12 +114,13 @@ fn is_values(path: &Path) -> bool {
         && !read(path).lines().any(|line| line.starts_with("apiVersion:"))
 }
 
-/// Whether a file holds values of a chart whose defaults are known.
+/// Returns whether a file holds values for a chart with known defaults.
 fn is_known(values: &Path) -> bool {
     import::is_values_of_known_chart(&read(values))
 }
 
-/// Whether a chart starts servers itself and is no copy of Bitnami's. Others bring charts along, whose values say it all.
+/// Returns whether a chart defines its own servers and is not a copy of Bitnami's. Other charts only wrap subcharts,
+/// which their values describe completely.
 fn is_own(chart: &Path) -> bool {
     let kinds = ["StatefulSet", "Deployment", "DaemonSet", "Kafka"];
     let starts = |text: String| {
@@ -127,7 +131,7 @@ fn is_own(chart: &Path) -> bool {
     !read(&chart.join(CHART)).contains("bitnami") && templates.any(|path| starts(read(&path)))
 }
 
-/// What `helm template` prints, and the command as a user would type it; `None` if there is no `helm`.
+/// Runs `helm template` and returns the command line and its output, or `None` if `helm` is not installed.
 fn fill_in<'a>(chart: &Path, values: impl Iterator<Item = &'a PathBuf>) -> Result<Option<(String, String)>, Failure> {
     let bad = |why: String| Failure::Input(format!("{}: {why}", chart.display()));
     let mut words = vec!["template".to_owned()];
@@ -137,18 +141,18 @@ fn fill_in<'a>(chart: &Path, values: impl Iterator<Item = &'a PathBuf>) -> Resul
     let output = match Command::new("helm").args(&words).arg("--skip-tests").output() {
         Ok(output) => output,
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),
-        Err(error) => return Err(bad(format!("`helm` does not start: {error}"))),
+        Err(error) => return Err(bad(format!("cannot start `helm`: {error}"))),
     };
     let command = format!("helm {}", quoted(words));
     if !output.status.success() {
         let said = String::from_utf8_lossy(&output.stderr);
-        return Err(bad(format!("`{command}` does not fill it in: {}", said.trim())));
+        return Err(bad(format!("`{command}` failed: {}", said.trim())));
     }
     let text = String::from_utf8(output.stdout).map_err(|error| bad(error.to_string()))?;
     Ok(Some((command, text)))
 }
 
-/// What the release is called: like the chart's folder, if that can be a name.
+/// Returns the release name: the chart's directory name, if it is a valid one.
 fn release(chart: &Path) -> Option<String> {
     let folder = chart.canonicalize().ok()?;
     let name = folder.file_stem()?.to_str()?;

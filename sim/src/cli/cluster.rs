@@ -1,4 +1,4 @@
-//! The flags that name an operator's own files, and the cluster in them.
+//! The flags that name the user's configuration files, and the import of the cluster from them.
 
 use std::fmt::Display;
 use std::io::Write;
@@ -17,38 +17,38 @@ use super::{Failure, chart, input};
 /// Longest start-up time that `--broker-start-up` accepts.
 const MAX_START_UP: Span = Span::from_secs(24 * 3600);
 
-/// An operator's own files, and answers to what they leave open.
+/// The user's configuration files, and values that the files do not specify.
 #[derive(Clone, Debug, Default, Args)]
 #[command(next_help_heading = "Your own cluster")]
 pub struct ClusterArgs {
-    /// Your own files, each known by what it says: `server.properties`, `zoo.cfg`, docker-compose files, resources of Strimzi, Confluent for
-    /// Kubernetes or Event Streams, values of Helm charts, Terraform files with Amazon MSK, an inventory of Ansible with templates or a
-    /// playbook, stateful sets of Kubernetes, or scripts that set servers up. Paths or patterns.
+    /// Your cluster's files, as paths or patterns. The format is detected from the content: `server.properties`,
+    /// `zoo.cfg`, docker-compose, Strimzi, Confluent for Kubernetes, Event Streams, Helm values, Terraform with Amazon
+    /// MSK, an Ansible inventory with templates or a playbook, Kubernetes StatefulSets, or server set-up scripts.
     #[arg(long, value_name = "FILE", num_args = 1..)]
     pub cluster: Vec<String>,
-    /// The brokers' own `server.properties`, one for each broker or one for all: paths or patterns.
+    /// Broker `server.properties` files, one per broker or one for all: paths or patterns.
     #[arg(long, value_name = "FILE", num_args = 1..)]
     pub server_properties: Vec<String>,
-    /// The ensemble's own `zoo.cfg`, one for all servers or one for each.
+    /// ZooKeeper `zoo.cfg` files, one per server or one for all.
     #[arg(long, value_name = "FILE", num_args = 1.., requires = "server_properties")]
     pub zoo_cfg: Vec<String>,
-    /// MirrorMaker's own `connect-mirror-maker.properties`: its clusters, with those files of their brokers that are named too, and what
-    /// is copied between them.
+    /// MirrorMaker's `connect-mirror-maker.properties`, which defines the clusters and replication flows. Broker files
+    /// that you also pass are assigned to those clusters.
     #[arg(long, value_name = "FILE")]
     pub mm2_properties: Option<PathBuf>,
-    /// How many brokers there are, if not as many as files.
+    /// Number of brokers, if it differs from the number of files.
     #[arg(long, value_name = "N")]
     pub brokers: Option<u16>,
-    /// The release of Kafka, with its defaults and known defects, or `fixed` for all known defects repaired.
+    /// Kafka version, with its defaults and known bugs, or `fixed` for no known bugs.
     #[arg(long, value_name = "RELEASE", value_parser = kafka_version)]
     pub kafka_version: Option<Version<AnyKafka>>,
-    /// The release of ZooKeeper, with its defaults and known defects, or `fixed`.
+    /// ZooKeeper version, with its defaults and known bugs, or `fixed` for no known bugs.
     #[arg(long, value_name = "RELEASE", value_parser = zookeeper_version)]
     pub zookeeper_version: Option<Version<ZooKeeperRelease>>,
-    /// Replicas of each partition, if not `default.replication.factor`.
+    /// Replicas per partition. Default: `default.replication.factor`.
     #[arg(long, value_name = "N")]
     pub replication_factor: Option<u16>,
-    /// What makes a site: `rack` (the default), `host`, `subnet`, or a number of sites to spread the machines over.
+    /// Group machines into sites by `rack` (the default), `host` or `subnet`, or spread them over a number of sites.
     #[arg(long, value_name = "WHAT", value_parser = Sites::parse)]
     pub sites: Option<Sites>,
     /// One-way latency between any two sites. Default: 1ms between availability zones of one region, otherwise 15ms.
@@ -57,7 +57,7 @@ pub struct ClusterArgs {
     /// Time that a restarted broker takes to start: one value, or a range. Default: 10s..20s.
     #[arg(long, value_name = "SPAN[..SPAN]", value_parser = start_up)]
     pub broker_start_up: Option<(Span, Span)>,
-    /// Where an experiment of another tool stands in a scenario's place.
+    /// Flags that apply when another tool's experiment is given instead of a scenario.
     #[command(flatten)]
     pub onto: OntoArgs,
 }
@@ -81,7 +81,7 @@ fn start_up(text: &str) -> Result<(Span, Span), String> {
     range.ok_or_else(|| format!("expected a time or an ascending range of up to {longest}, such as 30s or 30s..2m"))
 }
 
-/// What a command is to run.
+/// The scenario that a command runs, with its origin.
 pub(super) struct Chosen {
     /// The scenario.
     pub scenario: Scenario,
@@ -91,7 +91,7 @@ pub(super) struct Chosen {
     pub remarks: Vec<String>,
     /// Remarks that do not affect the result, such as harmless ignored options.
     details: Vec<String>,
-    /// The experiment of another tool that it was made of.
+    /// The other tool's experiment that the scenario was imported from, if any.
     pub experiment: Option<experiment::File>,
 }
 
@@ -118,16 +118,17 @@ impl Chosen {
 }
 
 impl ClusterArgs {
-    /// Whether anything was said of an own cluster.
+    /// Returns whether any flag about the user's own cluster was given.
     pub(super) fn is_given(&self) -> bool {
         !self.words().is_empty()
     }
 
-    /// The scenario to run: `named` or else `default`; with an operator's files their cluster, under the faults of `named` if
-    /// that is given.
+    /// Returns the scenario to run: `named`, or else `default`. If the user's files are given, returns their cluster,
+    /// with the faults of `named` if that is given.
     ///
     /// # Errors
-    /// There is no such scenario, a pattern matches nothing, a file cannot be read, or answers were given without files.
+    /// There is no such scenario, a pattern matches nothing, a file cannot be read, or a flag that needs files was
+    /// given without them.
     pub(super) fn choose_as_written(&self, named: Option<&str>, default: &str) -> Result<Chosen, Failure> {
         let words: Vec<String> = named.map(str::to_owned).into_iter().chain(self.words()).collect();
         if let Some(file) = named.map(experiment::File::find).transpose()?.flatten() {
@@ -136,13 +137,13 @@ impl ClusterArgs {
             return Ok(Chosen::new(scenario, words, remarks, Some(file)));
         }
         if let Some(flag) = self.onto.words().first() {
-            let what = "belongs to an experiment of another tool; name its file, such as `sim run drill.sh`";
+            let what = "applies only to another tool's experiment; pass its file, as in `sim run drill.sh`";
             return Err(Failure::Input(format!("{flag} {what}")));
         }
         let Some((mut scenario, mut remarks)) = self.scenario("imported", &[])? else {
             let name = named.unwrap_or(default);
             if !words.is_empty() && named.is_none_or(|_| words.len() > 1) {
-                let what = "belongs to your own files; name them with --cluster or --server-properties";
+                let what = "applies only to your own cluster; pass its files with --cluster or --server-properties";
                 return Err(Failure::Input(format!("{} {what}", words[usize::from(named.is_some())])));
             }
             let (scenario, words) = (input::scenario(name)?, vec![name.to_owned()]);
@@ -156,11 +157,11 @@ impl ClusterArgs {
         Ok(Chosen::new(scenario, words, remarks, None))
     }
 
-    /// The same for a command that may be about the WAN. Most files say nothing of sites: where a WAN is `needed`, or the faults of
-    /// `named` hit nobody without one, their machines are spread over two.
+    /// Like [`Self::choose`], for commands that may need a WAN. Most files do not define sites, so the machines are
+    /// spread over two if a WAN is `needed` or the faults of `named` would have no target without one.
     ///
     /// # Errors
-    /// As of [`Self::choose`].
+    /// See [`Self::choose`].
     pub(super) fn choose_with_wan(&self, named: Option<&str>, default: &str, needed: bool) -> Result<Chosen, Failure> {
         let chosen = self.choose(named, default);
         let has_wan = |scenario: &Scenario| scenario.topology.sites.len() > 1;
@@ -178,23 +179,24 @@ impl ClusterArgs {
                 Ok(spread)
             }
             Ok(_) if needed => Err(Failure::Input(
-                "the files describe one broker on one machine, and a WAN lies between two or more; --brokers 3 makes three like it"
+                "the files describe a single broker, but a WAN needs at least two machines; use --brokers 3 to \
+                 replicate it"
                     .to_owned(),
             )),
-            // What is wrong is told of the cluster as the files have it.
+            // Report errors for the cluster as the files describe it.
             _ => chosen,
         }
     }
 
-    /// What the files describe, `more` among them, as a scenario of that name, and what has to be said about it; nothing if none were
-    /// named.
+    /// Imports the user's files and `more` as a scenario called `name`, and returns it with remarks. Returns `None` if
+    /// no files were given.
     ///
     /// # Errors
     /// A pattern matches nothing, or a file cannot be read.
     pub(super) fn scenario(&self, name: &str, more: &[String]) -> Result<Option<(Scenario, Vec<String>)>, Failure> {
         let files = self.files(more)?;
         let Some(imported) = files.import(&self.answers())? else {
-            let what = "it is of clients: name the files of their brokers too";
+            let what = "this is a client configuration; pass the brokers' files too";
             let lonely = files.clients.first().map(|(name, _)| Failure::Input(format!("{name}: {what}")));
             return lonely.map_or(Ok(None), Err);
         };
@@ -253,7 +255,7 @@ impl ClusterArgs {
         }
     }
 
-    /// The flags as typed.
+    /// Returns the flags as typed.
     fn words(&self) -> Vec<String> {
         let Self { cluster, server_properties, zoo_cfg, .. } = self;
         let mut words = Vec::new();
@@ -282,7 +284,7 @@ impl ClusterArgs {
     }
 }
 
-/// Whether a file is of a kind that lies among those of a cluster, so that `conf/*` names it too.
+/// Returns whether a file is commonly found in a configuration directory, so that `conf/*` matches it too.
 fn lies_beside(path: &Path) -> bool {
     let endings = ["properties", "conf", "xml", "xsl", "md", "service", "jks", "p12", "pem", "crt", "key"];
     let names = ["myid", "Dockerfile", "Vagrantfile", "ansible.cfg", "java.env", "README", "LICENSE"];
@@ -290,16 +292,17 @@ fn lies_beside(path: &Path) -> bool {
         || names.iter().any(|name| path.ends_with(name))
 }
 
-/// What to do with a file that is a program; `None` if it is none.
+/// Returns advice if the file is program source code, which cannot be imported.
 pub(super) fn program(name: &str) -> Option<&'static str> {
     let endings = ["py", "go", "java", "kt", "scala", "js", "ts", "rb", "pl", "rs", "c", "cpp", "cs", "ps1"];
     let ending = Path::new(name).extension().and_then(|ending| ending.to_str())?;
     endings.contains(&ending).then_some(
-        "a program decides itself what it does: write the commands that it runs into a shell script, with `sleep` between them, and name that",
+        "programs cannot be imported; write the commands that it runs into a shell script, with `sleep` between \
+         them, and pass that",
     )
 }
 
-/// Path and text of each file, by what it is.
+/// Path and text of each file, grouped by kind.
 #[derive(Default)]
 struct Files {
     brokers: Vec<(String, String)>,
@@ -308,16 +311,16 @@ struct Files {
     clients: Vec<(String, String)>,
     mirror_makers: Vec<(String, String)>,
     deployments: Vec<(String, String)>,
-    /// What `docker compose --env-file` is given, one file after the other.
+    /// Concatenated contents of the files for `docker compose --env-file`.
     variables: Option<String>,
-    /// Files of something else, each with what was expected: Kafka's folder has a dozen of them beside `server.properties`.
+    /// Unrelated files, each with a description of what was expected. Kafka ships a dozen next to `server.properties`.
     others: Vec<(String, String)>,
-    /// Files of a folder that do not run, each with the one of the same node that does.
+    /// Files in a directory that are skipped, each with the file that is used for the same node.
     variants: Vec<(String, String)>,
 }
 
 impl Files {
-    /// Puts a file where it belongs.
+    /// Reads a file and adds it to the list for its kind.
     fn sort(&mut self, path: &Path) -> Result<(), Failure> {
         let name = path.display().to_string();
         // Java reads property files as ISO 8859-1; YAML and HCL are Unicode.
@@ -335,8 +338,8 @@ impl Files {
             Some(Kind::MirrorMaker) => &mut self.mirror_makers,
             Some(Kind::Deployment) => &mut self.deployments,
             None => {
-                let what = "expected a server.properties, a zoo.cfg, a docker-compose file, manifests of Kubernetes or a Terraform file, or an \
-                            experiment of a tool that `sim import` reads";
+                let what = "expected a server.properties, a zoo.cfg, a docker-compose file, Kubernetes manifests, a \
+                     Terraform file, or a chaos experiment that `sim import` supports";
                 let is_empty = text.trim().is_empty();
                 if !is_empty && lies_beside(path) {
                     self.others.push((name, what.to_owned()));
@@ -356,14 +359,14 @@ impl Files {
         all.iter().all(|files| files.is_empty())
     }
 
-    /// What is said of files that configure nothing here.
+    /// Returns a remark that lists the skipped, unrelated files.
     fn left_out(&self) -> Option<String> {
         let names: Vec<&str> = self.others.iter().map(|(name, _)| name.as_str()).collect();
         let what = "Skipped (not a broker, ZooKeeper or client configuration)";
         (!names.is_empty()).then(|| format!("{what}: {}", names.join(", ")))
     }
 
-    /// The servers that ZooKeeper keeps in a file of their own. That lies beside the file that names it, if anywhere here.
+    /// Adds ZooKeeper's dynamic configuration files, which are looked up next to the file that refers to them.
     fn add_dynamic(&mut self) -> Result<(), Failure> {
         let named = |(path, text): &(String, String)| {
             let dynamic = import::dynamic_config_file(text)?;
@@ -386,7 +389,7 @@ impl Files {
             (Some(folder), _) => all_in(folder, &import::is_yaml, "---\n"),
             (_, Some((folder, suffix))) => all_in(folder, &|name| name.ends_with(&format!(".{suffix}")), ""),
             _ if Path::new(path).ends_with(".env") && self.variables.is_some() => self.variables.clone(),
-            // A device or a pipe that a file names may never end.
+            // Read regular files only: a device or a pipe may never reach end of file.
             _ => Some(Path::new(path)).filter(|path| path.is_file()).and_then(|path| input::read_properties(path).ok()),
         };
         let files = import::Files {
@@ -400,10 +403,10 @@ impl Files {
     }
 }
 
-/// What docker starts in a folder, whatever else lies there.
+/// Compose file names. If a directory has one, its other files are ignored.
 const PROJECTS: &[&str] = &["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
 
-/// The files of a folder that configure a cluster.
+/// Returns the files in a directory that configure a cluster.
 pub(super) fn within(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     let bad = |why: &dyn Display| Failure::Input(format!("{}: {why}", folder.display()));
     if let Some(project) = PROJECTS.iter().map(|name| folder.join(name)).find(|path| path.is_file()) {
@@ -418,7 +421,7 @@ pub(super) fn within(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
         is_configuration && input::read_properties(path).is_ok_and(|text| import::kind(&name, &text).is_some())
     });
     paths.sort();
-    if paths.is_empty() { Err(bad(&"no file in this folder configures a cluster")) } else { Ok(paths) }
+    if paths.is_empty() { Err(bad(&"no file in this directory configures a cluster")) } else { Ok(paths) }
 }
 
 /// Returns the selected files of a directory as one text, each after a line with its path, with `separator` between.
@@ -437,7 +440,7 @@ fn borrowed(files: &[(String, String)]) -> Vec<(&str, &str)> {
     files.iter().map(|(path, text)| (path.as_str(), text.as_str())).collect()
 }
 
-/// The files that a path or a pattern means.
+/// Expands a path or glob pattern to files.
 pub(super) fn expand(pattern: &str) -> Result<Vec<PathBuf>, Failure> {
     if Path::new(pattern).exists() {
         return Ok(vec![PathBuf::from(pattern)]);

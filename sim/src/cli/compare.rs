@@ -49,7 +49,7 @@ pub struct CompareArgs {
     /// Also write the comparison as an HTML report.
     #[arg(long, value_name = "FILE")]
     pub page: Option<PathBuf>,
-    /// An operator's own files, and settings for all variants.
+    /// The user's configuration files, and settings for all variants.
     #[command(flatten)]
     pub cluster: ClusterArgs,
     /// A partition in place of the first scenario's faults.

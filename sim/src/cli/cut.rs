@@ -62,7 +62,7 @@ impl CutArgs {
         let kind = self.cut_kind.unwrap_or_default();
         match site {
             Some(site) if peer == Some(site) => {
-                Err(Failure::Input("--cut-peer: expected another site than --cut-site".to_owned()))
+                Err(Failure::Input("--cut-peer: must differ from --cut-site".to_owned()))
             }
             Some(_) if peer.is_some() && kind == SiteFailure::PowerLoss => Err(Failure::Input(
                 "--cut-peer names a link, but --cut-kind power-loss affects the whole site".to_owned(),

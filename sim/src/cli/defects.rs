@@ -1,4 +1,4 @@
-//! `sim defects`: the switches, and proof that each breaks its law.
+//! `sim defects`: lists the known bugs and verifies that each one violates its invariant.
 
 use std::io::Write;
 
@@ -15,32 +15,35 @@ use super::hunt::HuntArgs;
 use super::table::{Column, Table, numbers, words};
 use super::{Exit, Failure, campaign, hunt, input, output};
 
-/// What to do with defects.
+/// Subcommands of `sim defects`.
 #[derive(Debug, Subcommand)]
 pub enum DefectsCommand {
-    /// Id, switch, ticket, law, first releases with the repaired rule, and the scenarios that show it.
+    /// List each known bug: id, bug flag, ticket, violated invariant, first fixed versions, and scenarios that
+    /// reproduce it.
     List,
-    /// Run the scenarios about defects: each must break its law with its switches on, and no law without.
+    /// Run the known-bug scenarios. Each must violate its invariant with its bugs on, and none with them fixed.
     Verify(VerifyArgs),
-    /// Switch one defect on at a time and fuzz until something breaks: schedules and seconds to the first failure, share of failing
-    /// schedules with its 95 % interval, and what the failure shrinks to.
+    /// Enable one known bug at a time and fuzz until a run fails.
+    ///
+    /// Reports the schedules and seconds to the first failure, the share of failing schedules with its 95 % confidence
+    /// interval, and the shrunk failure.
     Hunt(Box<HuntArgs>),
 }
 
-/// `sim defects verify`.
+/// Arguments of `sim defects verify`.
 #[derive(Debug, Args)]
 pub struct VerifyArgs {
-    /// One of the scenarios; default is all.
+    /// Scenario to verify. Default: all.
     pub scenario: Option<String>,
     /// Seeds `A..B`, B excluded, that must pass with every known bug fixed.
     #[arg(long, default_value = "0..20", value_parser = super::changes::seeds)]
     pub seeds: (u64, u64),
-    /// Runs at a time; 0 is one per core.
+    /// Number of parallel runs; 0 means one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
 }
 
-/// Lists the defects or verifies them.
+/// Runs a `sim defects` subcommand.
 ///
 /// # Errors
 /// There is no such scenario, or the output cannot be written.
@@ -52,7 +55,7 @@ pub(super) fn defects(command: &DefectsCommand) -> Result<Exit, Failure> {
     }
 }
 
-/// The scenarios of the library that switch a defect on, by name.
+/// Returns the names of the built-in scenarios that enable `defect`.
 pub(super) fn scenarios_about(defect: Defect) -> Result<Vec<&'static str>, Failure> {
     let mut names = Vec::new();
     for entry in library::defects() {
@@ -69,7 +72,7 @@ const LIST: &[Column] = &[
     words("mark", 4),
     words("switch", 36),
     words("ticket", 44),
-    words("law", 24),
+    words("invariant", 24),
     words("fixed in", 30),
     words("scenario", 36),
 ];
@@ -87,49 +90,50 @@ fn list(out: &mut impl Write) -> Result<Exit, Failure> {
     Ok(Exit::Clean)
 }
 
-/// What the seeds of one scenario showed.
+/// Verification result of one scenario.
 struct Finding {
-    /// Seeds that broke the law with the switches on, and the first of them.
+    /// Number of seeds that violated the invariant with the bugs on, and the first such seed.
     with: (u64, Option<u64>),
-    /// Seeds that broke any law with everything repaired, and what the first of them broke.
+    /// Number of seeds that violated any invariant with all bugs fixed, and the first such violation.
     without: (u64, Option<String>),
 }
 
 const VERIFIED: &[Column] = &[
     words("scenario", 36),
-    words("law", 26),
-    numbers("on: broken", 14),
+    words("invariant", 26),
+    numbers("on: violated", 14),
     numbers("first", 6),
-    numbers("off: broken", 16),
+    numbers("off: violated", 16),
 ];
 
 impl Finding {
-    /// Its row of the table.
+    /// Prints the result as a table row.
     fn tell(&self, name: &str, shown: &Demonstration, seeds: u64, out: &mut impl Write) -> std::io::Result<()> {
         let on = format!("{} of {}", self.with.0, shown.within);
         let first = self.with.1.map_or_else(|| "-".to_owned(), |seed| seed.to_string());
         let off = format!("{} of {seeds}", self.without.0);
         Table::new(VERIFIED).row(&[name, &shown.law, &on, &first, &off], out)?;
         if let Some(wrong) = &self.without.1 {
-            writeln!(out, "    repaired, {wrong}")?;
+            writeln!(out, "    with bugs fixed, {wrong}")?;
         }
         out.flush()
     }
 }
 
-/// Whether a seed of the scenario breaks the law.
+/// Returns whether `seed` violates the given invariant in the scenario.
 fn breaks(scenario: &Scenario, law: &str, seed: u64) -> bool {
     let finished = campaign::watch(scenario, seed, &mut |_| {});
     campaign::broken(&finished).any(|(name, _)| name == law)
 }
 
-/// The seed of a run that was given none: of a scenario that shows a defect in one of several seeds the first that does, else 0.
+/// Returns the default seed: the first that reproduces the scenario's known bug if only some seeds do, otherwise 0.
 pub(super) fn first_seed(scenario: &Scenario) -> u64 {
     let Some(shown) = scenario.demonstrates.as_ref().filter(|shown| shown.within > 1) else { return 0 };
     (0..shown.within.into()).find(|seed| breaks(scenario, &shown.law, *seed)).unwrap_or(0)
 }
 
-/// The same for whoever needs the schedule alone. Where all those seeds draw the same one, no run has to tell them apart.
+/// Like [`first_seed`], for callers that need only the schedule. Runs nothing if all candidate seeds generate the same
+/// schedule.
 pub(super) fn first_schedule(scenario: &Scenario) -> u64 {
     let within = scenario.demonstrates.as_ref().map_or(1, |shown| shown.within);
     let first = Schedule::draw(scenario, 0);
@@ -170,7 +174,7 @@ fn verify(args: &VerifyArgs) -> Result<Exit, Failure> {
         let within = u64::from(shown.within);
         let finding = examine(scenario, &shown.law, within, args.seeds, &work);
         if work.is_interrupted() {
-            // A row of fewer seeds than its neighbours' would be taken for one like them.
+            // Omit a row with fewer seeds than the others, which would be misleading.
             break;
         }
         clean &= finding.with.0 > 0 && finding.without.0 == 0;
@@ -180,12 +184,12 @@ fn verify(args: &VerifyArgs) -> Result<Exit, Failure> {
     Ok(work.end().unwrap_or(verdict))
 }
 
-/// The scenario of an entry, and the law that it is to break.
+/// Returns an entry's scenario and the invariant that it is expected to violate.
 fn about(entry: &Entry) -> Result<(Scenario, Demonstration), Failure> {
     let scenario = entry.scenario().map_err(|errors| input::list(&errors))?;
     let shown =
         scenario.demonstrates.clone().filter(|_| scenario.defects().iter().next().is_some()).ok_or_else(|| {
-            let what = "demonstrates no defect; `sim defects list` names those that do";
+            let what = "reproduces no known bug; `sim defects list` shows the scenarios that do";
             Failure::Input(format!("`{}` {what}", entry.name))
         })?;
     Ok((scenario, shown))
@@ -197,7 +201,7 @@ fn a_scenario_about_a_defect_runs_with_a_seed_that_shows_it() {
     let about = scenario("truncate-after-role-change");
     assert!(breaks(&about, "R-LEADER-APPEND-ONLY", first_seed(&about)));
     assert_eq!(first_seed(&scenario("stretch-cluster")), 0);
-    // What it shows depends on the seed, its faults do not.
+    // The outcome depends on the seed, but the faults do not.
     let lately = scenario("late-update-metadata");
     assert_eq!(first_schedule(&lately), 0);
 }

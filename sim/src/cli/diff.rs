@@ -104,7 +104,7 @@ fn title(plan: &Plan) -> String {
     format!("{} (seed {})", plan.scenario.name, plan.seeds)
 }
 
-/// A file may have an `@` in its name, so that is looked at first.
+/// Resolves `NAME@SEED`. An existing file whose name contains `@` takes precedence.
 fn run_of(typed: &str, set: &SetArgs) -> Result<Plan, Failure> {
     let seeded = typed.rsplit_once('@').and_then(|(name, seed)| Some((name, seed.parse().ok()?)));
     match seeded {
@@ -117,7 +117,7 @@ fn told(plan: &Plan) -> (Vec<Line>, String) {
     let mut reporter = Reporter::new(&plan.scenario);
     let (finished, _) = tell::finish(plan.begin(), &mut reporter);
     let Report { answer, mut timeline } = reporter.finish(&finished);
-    // No two warm-ups are alike to the millisecond, and they are not the question.
+    // Warm-ups always differ in timing and are irrelevant here.
     timeline.retain(|line| line.at >= finished.start);
     (timeline, verdict::text(&answer, &finished.judgement, false))
 }
@@ -148,7 +148,7 @@ fn inputs(one: &Plan, other: &Plan) -> String {
     if out.is_empty() { "\nThe inputs are the same.\n".to_owned() } else { format!("\nInputs that differ\n{out}") }
 }
 
-/// A scenario file as we write it, each value with its whole path: `cluster.zookeeper.options.tickTime`.
+/// Flattens a generated scenario file to values keyed by full path, such as `cluster.zookeeper.options.tickTime`.
 fn flat(yaml: &str) -> BTreeMap<String, String> {
     let mut path: Vec<String> = Vec::new();
     let mut items = 0;

@@ -1,4 +1,4 @@
-//! `sim run --check-determinism`, and what `sim replay` asks when a run is not the recorded one.
+//! `sim run --check-determinism`, which `sim replay` also uses when a run diverges from its recording.
 
 use std::io::Write;
 
@@ -36,7 +36,7 @@ pub(super) fn check(plan: &Plan, flags: &RunFlags, out: &mut impl Write) -> Resu
     Ok(if same { Exit::Clean } else { Exit::Internal })
 }
 
-/// Makes a run twice and says whether both are the same, and in words what was found.
+/// Runs twice and returns whether the runs are identical, with a description of the result.
 pub(super) fn examine(make: &(impl Fn() -> Run + Sync), limit: Instant) -> (bool, String) {
     let run = make();
     match doctor::examine(make, limit) {
@@ -54,7 +54,10 @@ pub(super) fn examine(make: &(impl Fn() -> Run + Sync), limit: Instant) -> (bool
             let (who, at) = (run.deployment().name(process), moment(until, run.start()));
             (
                 false,
-                format!("NOT DETERMINISTIC: by {at} {who} remembers something else in two runs that say the same\n"),
+                format!(
+                    "NOT DETERMINISTIC: by {at}, the internal state of {who} differs between two runs with \
+                     identical events\n"
+                ),
             )
         }
     }

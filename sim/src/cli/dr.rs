@@ -21,7 +21,7 @@ use crate::dr::figures::{Figures, WayBack};
 use crate::dr::measure;
 use crate::dr::strategy::Strategy;
 
-/// `sim dr`.
+/// Arguments of `sim dr`.
 #[derive(Debug, Args)]
 pub struct DrArgs {
     /// Built-in scenario or scenario file, run with every strategy that its topology supports.
@@ -87,7 +87,7 @@ struct Cell {
     figures: Vec<(u64, Figures)>,
 }
 
-/// Measures and prints.
+/// Runs the strategies and prints the results.
 ///
 /// # Errors
 /// The scenario fits no strategy, or the output cannot be written.
@@ -104,7 +104,7 @@ pub(super) fn dr(args: &DrArgs) -> Result<Exit, Failure> {
     let disasters = args.disaster.map_or_else(|| Disaster::ALL.to_vec(), |one| vec![one]);
     let (from, to) = args.seeds;
     let seeds = to - from;
-    // The last strategies take longest: they go first, so that no core waits for one of them in the end.
+    // The last strategies take longest. Start them first, so that no core is idle at the end.
     let task = |number: u64| (strategies.len() - 1 - (number / seeds) as usize, from + number % seeds);
     let all = seeds.saturating_mul(strategies.len() as u64);
     let work = Work::new(all, args.jobs)?;
@@ -213,7 +213,7 @@ fn csv(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
     )?;
     for Cell { strategy, disaster, figures } in cells {
         for (seed, f) in figures {
-            // Empty where writes did not come back.
+            // Empty if writes never resumed.
             let rto = f.rto.map_or_else(String::new, |rto| rto.as_ms().to_string());
             let (strategy, disaster, rpo) = (strategy.word(), disaster.word(), f.rpo.as_ms());
             writeln!(

@@ -1,4 +1,4 @@
-//! Experiments of other tools: checked, or put on a cluster.
+//! Checks other tools' chaos experiments, or applies them to a cluster.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
@@ -14,19 +14,19 @@ use super::{Exit, Failure, chart, input, output, plan, scripts};
 use crate::base;
 use crate::report::command::command;
 
-/// What experiments hit if nobody says anything else.
+/// Cluster that an experiment runs on by default.
 const DEFAULT_CLUSTER: &str = "stretch-cluster";
 
-/// Which cluster experiments of other tools hit, and whom they mean.
+/// The cluster that another tool's experiment runs on, and the mapping of its targets.
 #[derive(Clone, Debug, Default, Args)]
 // A heading would otherwise extend to the flags that a command declares after these.
 #[command(next_help_heading = None::<&str>)]
 pub struct OntoArgs {
-    /// The cluster that an experiment hits, if it is not one of your own files: a built-in scenario or a scenario file. Default:
-    /// stretch-cluster.
+    /// Built-in scenario or scenario file whose cluster the experiment runs on, unless you pass your own files.
+    /// Default: stretch-cluster.
     #[arg(long, value_name = "SCENARIO", help_heading = "Experiments of other tools")]
     pub on: Option<String>,
-    /// Who is meant by a name, an address or a label in an experiment: a process, host, site or role of the cluster, or `nobody`.
+    /// Map a name, address or label in the experiment to a process, host, site or role of the cluster, or to `nobody`.
     #[arg(long, value_name = "NAME=WHO", value_parser = pair, help_heading = "Experiments of other tools")]
     pub target: Vec<(String, String)>,
     /// Override a setting, such as `--set min.insync.replicas=2` or `--set acks=1`. Repeatable; `sim scenarios settings` lists
@@ -35,41 +35,42 @@ pub struct OntoArgs {
     pub set: Vec<(String, String)>,
 }
 
-/// What is wrong with experiments of other tools.
+/// Flags for linting other tools' experiments.
 #[derive(Clone, Debug, Default, Args)]
 #[command(next_help_heading = "Experiments of other tools")]
 pub struct CheckArgs {
-    /// Only say what is wrong with experiments; no cluster is needed. Exit status 1 if a tool would refuse something.
+    /// Only check the experiments for problems; no cluster is needed. Exits with status 1 if the tool would reject
+    /// something.
     #[arg(long)]
     pub check: bool,
-    /// With `--check`: warnings end in exit status 1 as well.
+    /// With `--check`: exit with status 1 on warnings too.
     #[arg(long, requires = "check")]
     pub strict: bool,
-    /// With `--check`: how to print.
+    /// With `--check`: output format.
     #[arg(long, value_enum, default_value_t, requires = "check")]
     pub format: Findings,
 }
 
-/// How findings are printed.
+/// Output format of `--check`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
 pub enum Findings {
-    /// For people: `file:line: severity: text`.
+    /// One finding per line: `file:line: severity: text`.
     #[default]
     Text,
-    /// An object a line.
+    /// One JSON object per line.
     Json,
-    /// Annotations of GitHub's workflows.
+    /// GitHub Actions annotations.
     Github,
 }
 
-/// `NAME=WHO`. The last sign parts them: labels have one themselves.
+/// Parses `NAME=WHO`. Splits at the last `=`, because labels contain one themselves.
 pub(super) fn pair(text: &str) -> Result<(String, String), String> {
     let parts = text.rsplit_once('=').filter(|(name, value)| !name.is_empty() && !value.is_empty());
-    let (name, value) = parts.ok_or("expected two words with `=` between them, such as 10.0.0.3=broker2")?;
+    let (name, value) = parts.ok_or("expected NAME=VALUE, such as 10.0.0.3=broker2")?;
     Ok((name.to_owned(), value.to_owned()))
 }
 
-/// A file that is an experiment.
+/// An experiment file.
 #[derive(Clone, Debug)]
 pub(super) struct File {
     pub name: String,
@@ -77,17 +78,17 @@ pub(super) struct File {
     pub tool: Tool,
 }
 
-/// An experiment on a cluster.
+/// An experiment applied to a cluster.
 pub(super) struct Onto {
     pub scenario: Scenario,
-    /// What has to be said about the cluster, and what became of each line.
+    /// Remarks about the cluster, and the import result of each line.
     pub remarks: Vec<String>,
-    /// The same without the lines that are done as they stand, which are only counted.
+    /// The same remarks, with the lines that were imported exactly reduced to a count.
     pub differences: Vec<String>,
 }
 
 impl File {
-    /// The experiment that a word of the command line names; `None` if that is a scenario.
+    /// Loads the experiment that a command-line argument names; `None` if it names a scenario.
     ///
     /// # Errors
     /// The file cannot be read.
@@ -96,7 +97,7 @@ impl File {
             return Ok(None);
         }
         let text = input::read_properties(Path::new(named))?;
-        // An imported scenario repeats the words of its experiment in its head.
+        // An imported scenario quotes its experiment in its header, and must not be mistaken for it.
         let begins =
             |line: &str| ["topology:", "cluster:", "clusters:", "base:"].iter().any(|key| line.starts_with(key));
         let tool = if text.lines().any(begins) { None } else { experiments::recognise(named, &text) };
@@ -106,13 +107,13 @@ impl File {
         Ok(tool.map(|tool| Self { name: named.to_owned(), text, tool }))
     }
 
-    /// What the scenario that is made of it is called.
+    /// Returns the name for the imported scenario.
     pub(super) fn scenario_name(&self) -> String {
         name_of(Path::new(&self.name)).unwrap_or_else(|| UNNAMED.to_owned())
     }
 }
 
-/// Parts experiments from the files of a cluster.
+/// Separates experiments from cluster configuration files.
 ///
 /// # Errors
 /// A file cannot be read, or a pattern matches nothing.
@@ -133,7 +134,7 @@ pub(super) fn separate(files: &[String]) -> Result<(Vec<File>, Vec<String>), Fai
             match experiments::recognise(&name, &text).filter(|_| !import::is_setup(&name, &text)) {
                 Some(tool) => experiments.push(File { name, text, tool }),
                 None if pattern == input::STANDARD_INPUT => {
-                    return Err(Failure::Input("standard input is no experiment of a tool that is known".to_owned()));
+                    return Err(Failure::Input("standard input is not an experiment of any supported tool".to_owned()));
                 }
                 None => others.push(name),
             }
@@ -143,13 +144,13 @@ pub(super) fn separate(files: &[String]) -> Result<(Vec<File>, Vec<String>), Fai
 }
 
 impl OntoArgs {
-    /// Values and names that the user gives.
+    /// Returns the variable values and target mappings from the command line.
     pub(super) fn given(&self) -> Given {
         let map = |pairs: &[(String, String)]| pairs.iter().cloned().collect::<BTreeMap<_, _>>();
         Given { values: map(&self.set), targets: map(&self.target), ..Given::default() }
     }
 
-    /// The flags as typed.
+    /// Returns the flags as typed.
     pub(super) fn words(&self) -> Vec<String> {
         let pairs = |flag: &str, pairs: &[(String, String)]| -> Vec<String> {
             pairs.iter().flat_map(|(name, value)| [format!("--{flag}"), format!("{name}={value}")]).collect()
@@ -160,10 +161,10 @@ impl OntoArgs {
 }
 
 impl CheckArgs {
-    /// Says what is wrong with files, and how much of them is taken.
+    /// Reports the problems in each file, and how many of its steps can be imported.
     ///
     /// # Errors
-    /// A file as a whole cannot be read.
+    /// A file cannot be parsed at all.
     pub(super) fn check(&self, files: &[File], given: &Given) -> Result<Exit, Failure> {
         let (mut worst, mut unreadable) = (Severity::Notice, Vec::new());
         let mut out = output::stdout();
@@ -186,7 +187,7 @@ impl CheckArgs {
         let remarks =
             experiment.steps.iter().flat_map(|step| step.remarks.iter().map(|remark| (step.line, &*remark.text)));
         let remarks: BTreeSet<(usize, &str)> = remarks.collect();
-        // A loop comes by a line more than once.
+        // A loop can visit a line more than once.
         let mut told = BTreeSet::new();
         for step in &experiment.steps {
             match &step.verdict {
@@ -210,7 +211,7 @@ impl CheckArgs {
         if self.format == Findings::Text {
             let [taken, differs, refused] = counts;
             let name = &file.name;
-            writeln!(out, "{name}: {taken} taken, {differs} taken with a difference, {refused} not taken")?;
+            writeln!(out, "{name}: {taken} imported, {differs} approximated, {refused} skipped")?;
         }
         Ok(worst)
     }
@@ -239,10 +240,10 @@ impl CheckArgs {
     }
 }
 
-/// The cluster of the other files, or else the one that was named, under the faults of the experiment.
+/// Applies the experiment's faults to the cluster in the other files, or else to the one named by `--on`.
 ///
 /// # Errors
-/// The experiment cannot be read, or it names somebody who is not known.
+/// The experiment cannot be read, or it names an unknown target.
 pub(super) fn place(name: &str, file: &File, cluster: &ClusterArgs, others: &[String]) -> Result<Onto, Failure> {
     let (base, mut remarks) = match cluster.scenario(name, others)? {
         Some(own) => own,
@@ -271,13 +272,14 @@ pub(super) fn place(name: &str, file: &File, cluster: &ClusterArgs, others: &[St
         remarks.extend(told);
     }
     let import = command(["import", &file.name]);
-    differences.push(format!("{}: {taken} lines are taken as they stand; `{import}` tells each", file.name));
+    let imported = replay::story::many(taken as u64, "line");
+    differences.push(format!("{}: {imported} imported exactly; `{import}` lists each line", file.name));
     let mut scenario = placed.scenario;
     name.clone_into(&mut scenario.name);
-    // What cannot be read back is said now, not when somebody runs the file.
-    plan::read_back(&scenario, &format!("{}: it does not fit this cluster", file.name))?;
+    // Report a scenario that cannot be read back now, rather than when the file is run.
+    plan::read_back(&scenario, &format!("{}: the experiment does not fit this cluster", file.name))?;
     if scenario.faults.is_empty() {
-        remarks.push(format!("{}: nothing in it does anything to this cluster", file.name));
+        remarks.push(format!("{}: the experiment has no effect on this cluster", file.name));
         return Err(Failure::Input(remarks.join("\n")));
     }
     Ok(Onto { scenario, remarks, differences })
@@ -291,9 +293,9 @@ fn read(file: &File, given: &Given) -> Result<Experiment, String> {
 fn asked(file: &File, questions: &[(usize, Question)], base: &Scenario) -> String {
     let mut lines: Vec<String> = Vec::new();
     for (line, Question { name, why }) in questions {
-        let why = if why.is_empty() { "nobody in this cluster is called so".to_owned() } else { why.clone() };
+        let why = if why.is_empty() { "nothing in this cluster has that name".to_owned() } else { why.clone() };
         let answer = crate::report::command::quoted([format!("{name}=broker1")]);
-        lines.push(format!("{}:{line}: who is `{name}`? {why}; say it with `--target {answer}`", file.name));
+        lines.push(format!("{}:{line}: unknown target `{name}`: {why}; map it with `--target {answer}`", file.name));
     }
     let hosts: Vec<&str> = base.topology.hosts.iter().map(|host| host.name.as_str()).collect();
     lines.push(format!(
@@ -304,10 +306,10 @@ fn asked(file: &File, questions: &[(usize, Question)], base: &Scenario) -> Strin
     lines.join("\n")
 }
 
-/// What a scenario is called whose files have no name that could be one.
+/// Scenario name used when none can be derived from the file names.
 pub(super) const UNNAMED: &str = "imported";
 
-/// The name that a scenario gets from its file.
+/// Derives a scenario name from a file name.
 pub(super) fn name_of(path: &Path) -> Option<String> {
     name::of_file(&path.to_string_lossy())
 }

@@ -36,28 +36,28 @@ use crate::report::{verdict, violations};
 use crate::run::Run;
 use crate::travel::cause::{self, Breach, Link};
 
-/// More faults than this are not removed one by one: `sim shrink` is for that.
+/// Maximum number of faults to remove one by one. For longer schedules, use `sim shrink`.
 const MOST_FAULTS: usize = 64;
 
-/// `sim explain`.
+/// Arguments of `sim explain`.
 #[derive(Debug, Args)]
 pub struct ExplainArgs {
-    /// A replay file, or a scenario by name or file.
+    /// A replay file, a built-in scenario, or a scenario file.
     #[arg(required_unless_present_any = ["cluster", "server_properties", "mm2_properties"])]
     pub run: Option<String>,
-    /// The seed, for a scenario.
+    /// Seed, if a scenario is given.
     #[arg(long)]
     pub seed: Option<u64>,
-    /// Another seed for the warm-up.
+    /// Separate seed for the warm-up.
     #[arg(long, value_name = "SEED")]
     pub start_up_seed: Option<u64>,
-    /// Runs at a time; 0 is one per core.
+    /// Number of parallel runs; 0 means one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
     /// Exit with status 0 even if the run failed.
     #[arg(long)]
     pub exit_zero: bool,
-    /// Or an operator's own files.
+    /// Configuration files of the user's own cluster.
     #[command(flatten)]
     pub cluster: ClusterArgs,
     /// A network partition in place of the scenario's faults.
@@ -96,7 +96,7 @@ pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
     verdict::rows(&mut head, "Invariant", invariant.map(|(law, _)| law.says().to_owned()));
     verdict::rows(&mut head, "Run", [format!("{} (seed {})", plan.scenario.name, plan.seeds)]);
     write!(out, "{head}")?;
-    // A stall that merely accompanies a violation would lead away from it.
+    // A stall that merely accompanies a violation would distract from it.
     let affected = Affected::worst(&answer.impact, &plan.scenario.deployment());
     if let Some(record) = affected.filter(|record| invariant.is_none() || record.fate() != "stalled") {
         write!(out, "{}", follow(&plan, record, &timeline))?;
@@ -111,7 +111,7 @@ pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
     Ok(interrupted.unwrap_or(if violation.is_some() && !args.exit_zero { Exit::Broken } else { Exit::Clean }))
 }
 
-/// The run, and the command that draws it.
+/// Returns the run, and the command that writes its HTML report.
 fn choose(args: &ExplainArgs) -> Result<(Plan, String), Failure> {
     if let Some(file) = args.run.as_deref().filter(|named| plan::is_replay(named)) {
         if args.cluster.is_given() || args.changes.is_any() || args.cut.cut.is_some() || args.start_up_seed.is_some() {
@@ -152,7 +152,7 @@ fn confirm_defects(plan: &Plan, violation: &BrokenLaw, answer: &mut Answer) {
     }
 }
 
-/// The path of a record, with the faults and crashes of that time.
+/// Formats the path of a record, with the faults and crashes of that period.
 fn follow(plan: &Plan, record: Affected, timeline: &[Line]) -> String {
     let (deployment, start) = (plan.scenario.deployment(), Instant::ZERO + plan.scenario.phases.warm_up);
     let mut tracer = Tracer::new(record, &deployment);
@@ -187,7 +187,7 @@ fn follow(plan: &Plan, record: Affected, timeline: &[Line]) -> String {
     out
 }
 
-/// The chain of inputs that led to a violation, since the first fault.
+/// Returns the chain of inputs that led to a violation, since the first fault.
 fn chain(plan: &Plan, violation: &BrokenLaw) -> Vec<Link> {
     let mut run = plan.begin();
     let first = plan.schedule.faults.iter().map(|timed| run.start() + timed.at).min();
@@ -198,13 +198,13 @@ fn chain(plan: &Plan, violation: &BrokenLaw) -> Vec<Link> {
 
 /// The faults that the outcome depends on.
 struct Needed {
-    /// Positions in the schedule of those without which it does not occur.
+    /// Schedule positions of the faults without which the outcome does not occur.
     each: BTreeSet<usize>,
-    /// Whether these suffice. If not, any of the others is needed as well.
+    /// Whether these faults are sufficient. If not, at least one of the others is also needed.
     is_enough: bool,
 }
 
-/// Whether the violation, or else the worst effect, also occurs with another schedule.
+/// Returns whether the violation, or else the worst effect, also occurs with another schedule.
 fn persists(plan: &Plan, schedule: &Schedule, violation: Option<&BrokenLaw>, answer: &Answer) -> bool {
     if let Some(violation) = violation {
         return violates(&plan.scenario, plan.seeds, schedule, &violation.law);
@@ -244,7 +244,7 @@ fn needed(
     let mut alone = plan.schedule.clone();
     let mut places = 0..;
     alone.faults.retain(|_| places.next().is_some_and(|place| each.contains(&place)));
-    // The whole schedule and each one with a fault less have been run already.
+    // The full schedule, and each schedule with one fault removed, have already been run.
     let is_enough = faults.len() <= each.len() + 1 || persists(&alone);
     Ok((Some(Needed { each, is_enough }), None))
 }
@@ -266,7 +266,7 @@ fn faults(plan: &Plan, needed: &Option<Needed>) -> String {
     out
 }
 
-/// The chain from the first necessary fault on, with the timeline of the same moments.
+/// Formats the causal chain from the first necessary fault onwards, merged with the timeline.
 fn events(plan: &Plan, needed: &Option<Needed>, chain: &[Link], lines: &[Line], violation: &BrokenLaw) -> String {
     let start = Instant::ZERO + plan.scenario.phases.warm_up;
     let counts = |place: &usize| needed.as_ref().is_none_or(|needed| !needed.is_enough || needed.each.contains(place));
@@ -305,7 +305,7 @@ fn events(plan: &Plan, needed: &Option<Needed>, chain: &[Link], lines: &[Line], 
 }
 
 #[test]
-fn of_faults_that_can_stand_in_for_one_another_none_is_called_needless() {
+fn interchangeable_faults_are_not_reported_as_unneeded() {
     let scenario = Scenario::library("kill-everything").unwrap();
     let plan = Plan::new(scenario, Seeds::from(0));
     let text = |is_enough| faults(&plan, &Some(Needed { each: BTreeSet::from([0]), is_enough }));

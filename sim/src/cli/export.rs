@@ -1,4 +1,4 @@
-//! `sim export`: a schedule in the words of another tool.
+//! `sim export`: translates a fault schedule for another tool.
 
 use std::io::Write;
 use std::net::Ipv4Addr;
@@ -11,22 +11,22 @@ use scenarios::experiments::export::{self, Options, Settings, Target};
 
 use super::{Exit, Failure, experiment, input, output};
 
-/// `sim export`.
+/// Arguments of `sim export`.
 #[derive(Debug, Args)]
 pub struct ExportArgs {
-    /// A replay file (`*.flt`), the name of a built-in scenario, or a scenario file.
+    /// A replay file (`*.flt`), a built-in scenario, or a scenario file.
     #[arg(value_name = "FILE.flt|SCENARIO")]
     pub what: String,
-    /// The tool that is to run the faults.
+    /// The tool that will run the faults.
     #[arg(long, value_name = "TOOL", value_parser = target())]
     pub to: Target,
-    /// The seed that draws the schedule, as with `sim run`. A replay file has its own.
+    /// Seed for the fault schedule, as in `sim run`. A replay file contains its own.
     #[arg(long)]
     pub seed: Option<u64>,
-    /// Where to write it; standard output if not given.
+    /// Output file. Default: standard output.
     #[arg(long = "out", short = 'o', visible_alias = "output", value_name = "FILE")]
     pub output: Option<PathBuf>,
-    /// How a host or process of the scenario is called there, such as `--name broker1=kafka-0`.
+    /// Name of a scenario's host or process on the target, such as `--name broker1=kafka-0`.
     #[arg(long, value_name = "NAME=THERE", value_parser = experiment::pair)]
     pub name: Vec<(String, String)>,
     /// The namespace of the pods, for Chaos Mesh.
@@ -86,14 +86,14 @@ fn target() -> impl TypedValueParser<Value = Target> {
         .map(|word| Target::WORDS.iter().find(|(other, _)| *other == word).map_or(Target::Shell, |(_, target)| *target))
 }
 
-/// Writes the faults, and says on standard error what the tool does otherwise or not at all.
+/// Exports the faults, and reports on standard error what the tool approximates or omits.
 ///
 /// # Errors
-/// The scenario is bad, or the file cannot be written.
+/// The scenario is invalid, or the file cannot be written.
 pub(super) fn export(args: &ExportArgs) -> Result<Exit, Failure> {
     let (scenario, schedule, _) = input::schedule(&args.what, args.seed, &args.set)?;
     if let Some((unknown, _)) = args.name.iter().find(|(name, _)| host_of(&scenario, name).is_none()) {
-        let what = "no host and no process of the scenario is called so";
+        let what = "the scenario has no such host or process";
         return Err(Failure::Input(format!("--name {unknown}: {what}")));
     }
     let (names, namespace) = (args.name.iter().cloned().collect(), args.namespace.clone());

@@ -1,4 +1,4 @@
-//! `sim fidelity`.
+//! `sim fidelity`: validates the simulator against measurements of real clusters.
 
 use std::collections::BTreeMap;
 use std::io::Write;
@@ -15,30 +15,30 @@ use crate::fidelity::outcome::Outcome;
 use crate::fidelity::report;
 use crate::fidelity::suite::{MeasuredRun, Suite, System};
 
-/// `sim fidelity`.
+/// Arguments of `sim fidelity`.
 #[derive(Debug, Args)]
 pub struct FidelityArgs {
-    /// Measured runs, a JSON object a line, in the format of the raw measurements; without it, those of ZooKeeper 3.8.0,
-    /// Kafka 3.6.2, its MirrorMaker, and Kafka 4.1.1 in KRaft mode that are built in.
+    /// Raw measurements of real runs, one JSON object per line. Default: the built-in measurements of ZooKeeper 3.8.0,
+    /// Kafka 3.6.2 and its MirrorMaker, and Kafka 4.1.1 in KRaft mode.
     #[arg(long, value_name = "FILE")]
     pub data: Option<PathBuf>,
-    /// Only this case; may be given several times.
+    /// Run only this case. Repeatable.
     #[arg(long, value_name = "NAME")]
     pub case: Vec<String>,
     /// Seeds `A..B` of each case, B excluded; at most 10,000.
     #[arg(long, default_value = "0..50", value_parser = |text: &str| super::changes::seeds_up_to(text, 10_000))]
     pub seeds: (u64, u64),
-    /// Runs at a time; 0 is one per core.
+    /// Number of parallel runs; 0 means one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
-    /// Instead of asking whether chance explains what disagrees: end with status 0 if so much of each table agrees, such as 80%. For
-    /// CI, where a known gap is not to grow.
+    /// Pass if at least this share of each table agrees, such as 80%, instead of testing whether chance explains the
+    /// disagreements. Use it in CI to keep a known gap from growing.
     #[arg(long, value_name = "PERCENT", value_parser = percent)]
     pub at_least: Option<u8>,
     /// Output format.
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub format: Format,
-    /// Instead, print the scenario of this seed of each case, as a file for `sim run`.
+    /// Print each case's scenario for this seed as a file for `sim run`, without running anything.
     #[arg(long, value_name = "SEED")]
     pub rig: Option<u64>,
 }
@@ -51,10 +51,11 @@ fn percent(text: &str) -> Result<u8, String> {
 /// Cases of one system with their measured runs.
 type Cases<'a> = BTreeMap<&'a str, &'a [MeasuredRun]>;
 
-/// Simulates the measured runs and prints where they agree. The exit status tells of more disagreement than chance explains.
+/// Simulates the measured runs and prints the comparison. The exit status is 1 if there is more disagreement than
+/// chance explains.
 ///
 /// # Errors
-/// The input is bad, or the output cannot be written.
+/// The input is invalid, or the output cannot be written.
 pub(super) fn fidelity(args: &FidelityArgs) -> Result<Exit, Failure> {
     let suite = match &args.data {
         Some(path) => measured(path)?,
@@ -80,7 +81,7 @@ pub(super) fn fidelity(args: &FidelityArgs) -> Result<Exit, Failure> {
     }
     for line in &suite.skipped {
         if args.format == Format::Text {
-            writeln!(out, "passed over: {line}")?;
+            writeln!(out, "skipped: {line}")?;
         }
     }
     let cases = systems.values().map(BTreeMap::len).sum::<usize>();
@@ -100,7 +101,11 @@ pub(super) fn fidelity(args: &FidelityArgs) -> Result<Exit, Failure> {
     }
     if passed_over > 0 && args.format == Format::Text {
         let runs: usize = suite.cases.values().map(Vec::len).sum();
-        writeln!(out, "{passed_over} of {} measured runs passed over; the first lines say why", runs + passed_over)?;
+        writeln!(
+            out,
+            "{passed_over} of {} measured runs skipped; see the first lines for the reasons",
+            runs + passed_over
+        )?;
     }
     if systems.len() > 1 && args.format == Format::Text && !work.is_interrupted() {
         let (count, all) = (failed.len(), systems.len());
@@ -112,24 +117,24 @@ pub(super) fn fidelity(args: &FidelityArgs) -> Result<Exit, Failure> {
     Ok(work.end().unwrap_or(if failed.is_empty() { Exit::Clean } else { Exit::Broken }))
 }
 
-/// The measured runs in a file.
+/// Reads the measured runs in a file.
 fn measured(path: &Path) -> Result<Suite, Failure> {
     let (text, file) = (input::read(path)?, path.display());
     for (index, line) in text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty()) {
         if let Err(error) = serde_json::from_str::<serde_json::Map<String, serde_json::Value>>(line) {
             let (line, column) = (index + 1, error.column().max(1));
-            // The parser saw one line only: the place that it names would be wrong.
+            // The parser saw only one line, so the position in its message would be wrong.
             let error = error.to_string();
             let what = error.rsplit_once(" at line ").map_or(error.as_str(), |(what, _)| what);
             return Err(Failure::Input(format!(
-                "{file}:{line}:{column}: {what}; expected a measured run, a JSON object, on each line"
+                "{file}:{line}:{column}: {what}; expected one JSON object (a measured run) per line"
             )));
         }
     }
     let suite = Suite::read(&text);
     if suite.cases.is_empty() {
         let why: String = suite.skipped.iter().map(|why| format!("\n{file}: {why}")).collect();
-        return Err(Failure::Input(format!("{file}: there is no complete measured run in it{why}")));
+        return Err(Failure::Input(format!("{file}: contains no complete measured run{why}")));
     }
     Ok(suite)
 }
@@ -173,8 +178,8 @@ fn judge(
     Ok(outcome.pass)
 }
 
-/// Runs each case with `seeds`, and compares. Seeds go round the measured runs of a case. Cases that Ctrl-C left without a run are
-/// left out.
+/// Simulates each case with `seeds` and compares. Seeds cycle through the case's measured runs. Cases without any run
+/// after Ctrl-C are omitted.
 fn simulated(cases: &Cases<'_>, seeds: (u64, u64), work: &Work) -> (Vec<CaseRuns>, Vec<CaseReport>) {
     let tasks: Vec<(&str, &MeasuredRun, u64)> = cases
         .iter()

@@ -12,7 +12,7 @@ use crate::audit::search::Recommendation;
 /// A line to replace or add.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(super) struct Edit {
-    /// The file; `None` if no given file is the place for it.
+    /// File to edit; `None` if the change belongs in none of the given files.
     file: Option<String>,
     /// The line to replace, from 1; `None` to add one.
     line: Option<usize>,
@@ -30,7 +30,7 @@ impl fmt::Display for Edit {
     }
 }
 
-/// The edits for `files`, each given by path and content.
+/// Returns the edits for `files`, which are pairs of path and content.
 pub(super) fn of(cluster: &Scenario, recommendation: &Recommendation, files: &[(String, String)]) -> Vec<Edit> {
     let (files, mut edits) = (Files(files), Vec::new());
     let note = |text: String| Edit { file: None, line: None, text };
@@ -140,7 +140,7 @@ fn find_word(line: &str, word: &str) -> Option<usize> {
         .find(|at| !line[..*at].ends_with(is_part) && !line[at + word.len()..].starts_with(is_part))
 }
 
-/// The line with another value for `key`; `None` if it does not set that key.
+/// Returns the line with a new value for `key`, or `None` if it does not set that key.
 fn with_value(line: &str, key: &str, new: &dyn Fn(&str) -> String) -> Option<String> {
     let after = line[find_word(line, key)? + key.len()..].trim_start_matches([' ', '\t', '"', '\'']);
     let rest = after.strip_prefix(['=', ':'])?.trim_start_matches([' ', '\t', '"', '\'']);

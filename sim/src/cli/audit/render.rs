@@ -1,4 +1,4 @@
-//! An audit as text, JSON Lines and a page.
+//! Renders an audit as text, JSON Lines and HTML.
 
 use std::fmt::Write as _;
 
@@ -57,7 +57,7 @@ impl Findings<'_> {
         } else {
             format!("at most {}", many(*max_lost, "acknowledged record"))
         };
-        format!("{}: {lost} lost, writes back within {}", kinds.join(", "), about(*max_outage))
+        format!("{}: {lost} lost, writes resume within {}", kinds.join(", "), about(*max_outage))
     }
 
     /// The verdict, with the causes of the first missed failure and the recommendation in brief.
@@ -164,7 +164,7 @@ impl Findings<'_> {
             found.changes.iter().filter(|it| matches!(it, Change::AddVoter { .. } | Change::AddBroker { .. })).count();
         let mut lines = vec![
             format!("latency: median write {} -> {}", latency(self.matrix), latency(&found.matrix)),
-            if added == 0 { "machines: no more".to_owned() } else { format!("machines: {added} more") },
+            if added == 0 { "machines: none added".to_owned() } else { format!("machines: {added} more") },
         ];
         for price in found.changes.iter().filter_map(|change| change.price(self.cluster)) {
             lines.extend((!lines.contains(&price)).then_some(price));
@@ -207,10 +207,10 @@ impl Findings<'_> {
     }
 }
 
-/// Causes that only follow from a long outage. The table lists them, the first lines do not.
+/// Causes that are mere consequences of a long outage. They appear in the table but not in the summary.
 const SECONDARY: [&str; 3] = ["delivery-timeout", "not-recovered", "stale-controller"];
 
-/// Id, failure and sentence of the first cause of each kind.
+/// Returns the id, failure and text of the first cause of each kind.
 fn distinct_causes<'a>(outcomes: impl Iterator<Item = &'a Outcome>) -> Vec<(&'a str, &'a str, &'a str)> {
     let mut all: Vec<(&str, &str, &str)> = Vec::new();
     for (outcome, cause) in outcomes.flat_map(|outcome| outcome.causes.iter().map(move |cause| (outcome, cause))) {

@@ -1,4 +1,4 @@
-//! `sim bridge compare`: runs on real hosts beside simulated runs of the same scenario, finding by finding.
+//! `sim bridge compare`: compares runs on real hosts with simulated runs of the same scenario.
 
 mod findings;
 mod measures;
@@ -24,16 +24,16 @@ use findings::findings;
 use measures::Measures;
 use start::Start;
 
-/// `sim bridge compare`.
+/// Arguments of `sim bridge compare`.
 #[derive(Debug, Args)]
 pub struct CompareArgs {
-    /// Histories of one scenario.
+    /// History files, all from the same scenario.
     #[arg(required = true)]
     pub histories: Vec<PathBuf>,
     /// Seeds `A..B` of the simulated runs, B excluded.
     #[arg(long, default_value = "0..50", value_parser = seeds)]
     pub seeds: (u64, u64),
-    /// Runs at a time; 0 is one per core.
+    /// Number of parallel runs; 0 means one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
     /// Output format.
@@ -41,10 +41,10 @@ pub struct CompareArgs {
     pub format: Format,
 }
 
-/// Prints the table. The exit status tells of a finding that disagrees.
+/// Prints the comparison table. The exit status is 1 if any finding disagrees.
 ///
 /// # Errors
-/// A history is bad or incomplete, they are of several scenarios, or the output cannot be written.
+/// A history is invalid or incomplete, the histories are from different scenarios, or the output cannot be written.
 pub(super) fn compare(args: &CompareArgs) -> Result<Exit, Failure> {
     let histories = args.histories.iter().map(|path| judge::read(path)).collect::<Result<Vec<_>, _>>()?;
     for (history, path) in histories.iter().zip(&args.histories) {
@@ -56,7 +56,7 @@ pub(super) fn compare(args: &CompareArgs) -> Result<Exit, Failure> {
     if let Some(other) = histories.iter().position(|history| !is_comparable(history, first)) {
         let [first, other] = [0, other].map(|index| args.histories[index].display());
         return Err(Failure::Input(format!(
-            "{other}: not the scenario of {first}, or its observers saw something else; compare them by themselves"
+            "{other}: its scenario or observer coverage differs from that of {first}; compare them separately"
         )));
     }
     let sight = first.header.sight();
@@ -83,7 +83,8 @@ pub(super) fn compare(args: &CompareArgs) -> Result<Exit, Failure> {
     let mut warnings: Vec<String> = tasks::unobserved_sites(&first.scenario, &first.deployment);
     warnings.extend((unmatched > 0).then(|| {
         format!(
-            "{unmatched} of {} found no start-up with the real controller and ZooKeeper leader, and began with others",
+            "{unmatched} of {} could not start with the real controller and ZooKeeper leader, and used other \
+             leaders",
             many(simulated.len() as u64, "simulated run")
         )
     }));
@@ -116,7 +117,7 @@ fn conclusion(report: &CaseReport) -> String {
     text
 }
 
-/// Whether the same was done to the same cluster, and as much of it was seen.
+/// Returns whether both histories have the same scenario, fault schedule and observer coverage.
 fn is_comparable(history: &History, first: &History) -> bool {
     let schedule = |history: &History| Schedule::draw(&history.scenario, history.header.seed);
     history.scenario == first.scenario

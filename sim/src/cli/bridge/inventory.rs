@@ -7,28 +7,28 @@ use replay::bridge::inventory::{Engine, Over, draft};
 
 use super::super::{Exit, Failure, input, output};
 
-/// `sim bridge inventory`.
+/// Arguments of `sim bridge inventory`.
 #[derive(Debug, Args)]
 pub struct InventoryArgs {
-    /// The name of a built-in scenario, or a scenario file.
+    /// A built-in scenario or a scenario file.
     pub scenario: String,
-    /// How the hosts are reached.
+    /// Transport used to reach the hosts.
     #[arg(long, value_name = "WAY", default_value = "ssh")]
     pub over: OverArg,
 }
 
-/// See [`Over`].
+/// Command-line form of [`Over`].
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub enum OverArg {
-    /// Your own ssh, with its configuration.
+    /// SSH, using your own SSH configuration.
     Ssh,
-    /// Containers on this machine.
+    /// Docker containers on this machine.
     Docker,
-    /// Containers on this machine.
+    /// Podman containers on this machine.
     Podman,
     /// Network namespaces on this machine.
     Netns,
-    /// Pods, by Chaos Mesh.
+    /// Kubernetes pods, through Chaos Mesh.
     Kubernetes,
 }
 

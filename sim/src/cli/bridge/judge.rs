@@ -1,4 +1,5 @@
-//! `sim bridge judge`: what real hosts did, judged by the laws that simulated runs obey, and told in the same words.
+//! `sim bridge judge`: checks a history from real hosts against the same invariants as a simulated run, and prints the
+//! same report.
 
 use std::borrow::Cow;
 use std::io::{BufWriter, Write};
@@ -25,20 +26,20 @@ use crate::report::outcome::{Report, Reporter};
 use crate::report::{text, verdict};
 use crate::run::Finished;
 
-/// `sim bridge judge`.
+/// Arguments of `sim bridge judge`.
 #[derive(Debug, Args)]
 pub struct JudgeArgs {
-    /// The history that observers of real hosts wrote; `-` for standard input.
+    /// History file written by the observers of real hosts; `-` for standard input.
     pub history: PathBuf,
     /// Output format.
     #[command(flatten)]
     pub output: OutputFlags,
 }
 
-/// Judges a history and tells what happened.
+/// Checks a history and prints the report.
 ///
 /// # Errors
-/// The history is bad, or the output cannot be written.
+/// The history is invalid, or the output cannot be written.
 pub(super) fn judge(args: &JudgeArgs) -> Result<Exit, Failure> {
     let history = read(&args.history)?;
     let out = BufWriter::new(output::report(args.output.format));
@@ -48,7 +49,7 @@ pub(super) fn judge(args: &JudgeArgs) -> Result<Exit, Failure> {
     }
 }
 
-/// The history in a file.
+/// Reads a history file.
 pub(super) fn read(path: &Path) -> Result<History, Failure> {
     let text = input::read(path)?;
     History::read(&path.display().to_string(), &text).map_err(|error| Failure::Input(error.to_string()))
@@ -124,7 +125,7 @@ fn check(history: &History, mut watcher: impl FnMut(&Observed)) -> (Verdict, Fin
     (verdict, finished, report)
 }
 
-/// Fails the run, and withdraws the statements that assume that its history is whole.
+/// Fails the run and removes the statements that assume a complete history.
 fn fail_as_incomplete(answer: &mut Answer, text: String) {
     answer.effects.retain(|effect| !matches!(effect.id, "stopped" | "not-recovered" | "no-outage" | "no-records"));
     let violations = answer.effects.partition_point(|effect| effect.status == Status::Fail);
@@ -132,14 +133,14 @@ fn fail_as_incomplete(answer: &mut Answer, text: String) {
     answer.status = Status::Fail;
 }
 
-/// The scenario with the start-up as long as it really took.
+/// Returns the scenario with the warm-up duration of the real run.
 pub(super) fn as_it_went(history: &History) -> Scenario {
     let mut scenario = history.scenario.clone();
     scenario.phases.warm_up = history.start() - Instant::ZERO;
     scenario
 }
 
-/// The verdict as that of a simulated run, so that both are told by the same words.
+/// Converts the verdict to the result type of a simulated run, so that both share the report code.
 fn finished(verdict: &Verdict) -> Finished {
     let Verdict { judgement, start, quiet_since, ended, observations, fingerprint } = verdict.clone();
     let violation = judgement.first_broken(ended).map(|(law, at, what)| BrokenLaw { law, at, what });

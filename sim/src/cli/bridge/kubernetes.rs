@@ -1,4 +1,4 @@
-//! `sim bridge plan` for hosts in Kubernetes: the schedule as a workflow of Chaos Mesh.
+//! `sim bridge plan` for Kubernetes: exports the schedule as a Chaos Mesh workflow.
 
 use std::io::Write;
 
@@ -11,13 +11,13 @@ use super::super::{Exit, Failure, output};
 use super::plan::PlanCommand;
 use super::planning::Given;
 
-/// Prints the workflow, and says on standard error what Chaos Mesh does otherwise or not at all.
+/// Prints the workflow, and reports on standard error what Chaos Mesh approximates or omits.
 ///
 /// # Errors
-/// Hosts of servers are not in the inventory, or the output cannot be written.
+/// A server's host is missing from the inventory, or the output cannot be written.
 pub(super) fn plan(args: &PlanCommand, given: &Given) -> Result<Exit, Failure> {
     if args.host.is_some() {
-        return Err(Failure::Input("--host: a workflow of Chaos Mesh is for all hosts at once".to_owned()));
+        return Err(Failure::Input("--host: a Chaos Mesh workflow covers all hosts at once".to_owned()));
     }
     let options = plan::pods(&given.scenario, &given.inventory).map_err(|missing| args.of.missing(&missing))?;
     let exported =

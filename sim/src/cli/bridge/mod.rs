@@ -1,4 +1,4 @@
-//! `sim bridge`: a schedule on real hosts. Each command has its file.
+//! `sim bridge`: runs a fault schedule on real hosts. Each subcommand has its own module.
 
 mod compare;
 mod inventory;
@@ -17,35 +17,35 @@ use judge::JudgeArgs;
 use plan::PlanCommand;
 use run::{CleanCommand, RunCommand};
 
-/// What to do with real hosts.
+/// Subcommands of `sim bridge`.
 #[derive(Debug, Subcommand)]
 pub enum BridgeCommand {
-    /// Print an inventory to start from: the real hosts of a scenario, and how to get there.
+    /// Print an inventory template: the real hosts of a scenario and how to reach them.
     Inventory(InventoryArgs),
-    /// Judge what was seen of real hosts, by the laws that simulated runs obey, and tell it as `sim run` does.
+    /// Check a history from real hosts against the simulator's invariants, and report it like `sim run`.
     ///
     /// Exit status: 0 passed, 1 an invariant or expectation was violated or the history is incomplete, 2 bad input.
     Judge(JudgeArgs),
-    /// Put runs on real hosts beside simulated runs of the same scenario, finding by finding.
+    /// Compare runs on real hosts with simulated runs of the same scenario.
     ///
     /// Exit status: 0 all findings agree, 1 some do not, 2 bad input.
     Compare(CompareArgs),
-    /// Print what a schedule comes to on real hosts: one shell script for each, to be reviewed and run by hand; for pods of Kubernetes a
-    /// workflow of Chaos Mesh. Changes nothing.
+    /// Print a schedule as one shell script per host, to review and run by hand, or as a Chaos Mesh workflow for
+    /// Kubernetes. Changes nothing.
     Plan(PlanCommand),
-    /// Carry a schedule out on real hosts, and take everything back. Ctrl-C and SIGTERM do so early.
+    /// Apply a fault schedule to real hosts, then roll everything back. Ctrl-C and SIGTERM roll back early.
     ///
-    /// Exit status: 0 all was done and nothing is left, 1 an observed run broke a law, 2 something was missing or went wrong, 130
-    /// interrupted, 143 ended by SIGTERM.
+    /// Exit status: 0 completed and cleaned up, 1 an observed run violated an invariant, 2 a prerequisite was missing
+    /// or a step failed, 130 interrupted, 143 terminated by SIGTERM.
     Run(RunCommand),
-    /// Take back whatever a run has left on the hosts. It does no harm where nothing is.
+    /// Roll back any faults that a run left on the hosts. Safe to run on clean hosts.
     Clean(CleanCommand),
 }
 
-/// Carries a command out.
+/// Runs a `sim bridge` subcommand.
 ///
 /// # Errors
-/// The input is bad, or the output cannot be written.
+/// The input is invalid, or the output cannot be written.
 pub(super) fn bridge(command: &BridgeCommand) -> Result<Exit, Failure> {
     match command {
         BridgeCommand::Inventory(args) => inventory::inventory(args),

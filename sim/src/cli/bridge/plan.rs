@@ -13,19 +13,19 @@ use super::super::{Exit, Failure, output};
 use super::kubernetes;
 use super::planning::{PlanArgs, overview};
 
-/// `sim bridge plan`.
+/// Arguments of `sim bridge plan`.
 #[derive(Debug, Args)]
 pub struct PlanCommand {
-    /// Whose schedule, and on which hosts.
+    /// The schedule and the hosts to apply it to.
     #[command(flatten)]
     pub of: PlanArgs,
     /// Print only the script of this host.
     #[arg(long, value_name = "NAME", conflicts_with = "out")]
     pub host: Option<String>,
-    /// Write the scripts into this folder, as `HOST.sh`; a workflow of Chaos Mesh as `workflow.yaml`.
+    /// Write the scripts to this directory as `HOST.sh`, or the Chaos Mesh workflow as `workflow.yaml`.
     #[arg(long, short, visible_alias = "output", value_name = "DIR")]
     pub out: Option<PathBuf>,
-    /// Paths and names in pods; an inventory of other hosts has its own.
+    /// Paths and names inside pods. For other hosts, the inventory specifies them.
     #[command(flatten)]
     pub layout: crate::cli::export::LayoutArgs,
     /// Output format.
@@ -33,10 +33,10 @@ pub struct PlanCommand {
     pub format: Format,
 }
 
-/// Prints a plan: scripts, or for hosts in Kubernetes a workflow of Chaos Mesh. Nothing is done to any host.
+/// Prints the scripts, or a Chaos Mesh workflow for Kubernetes. Does not touch any host.
 ///
 /// # Errors
-/// The input is bad, nothing of the schedule can be done, or the output cannot be written.
+/// The input is invalid, no fault of the schedule can be applied, or the output cannot be written.
 pub(super) fn plan(args: &PlanCommand) -> Result<Exit, Failure> {
     let given = args.of.read()?;
     if !given.inventory.pods.is_empty() {
@@ -54,7 +54,7 @@ pub(super) fn plan(args: &PlanCommand) -> Result<Exit, Failure> {
         plan.hosts.retain(|plan| plan.host.name == *name);
         if plan.hosts.is_empty() {
             let hint = scenarios::nearest::hint(name, names.iter().map(String::as_str));
-            return Err(Failure::Input(format!("--host {name}: nothing is done there{hint}")));
+            return Err(Failure::Input(format!("--host {name}: the plan has no steps for this host{hint}")));
         }
     }
     if let Some(folder) = &args.out {

@@ -1,4 +1,4 @@
-//! What the commands share that need a plan.
+//! Arguments and helpers shared by the `sim bridge` commands that need a plan.
 
 use std::fmt::Write as _;
 use std::path::PathBuf;
@@ -13,16 +13,16 @@ use scenarios::units::show_span;
 
 use super::super::{Failure, input};
 
-/// Whose schedule, and on which hosts.
+/// The schedule and the hosts to apply it to.
 #[derive(Debug, Args)]
 pub struct PlanArgs {
-    /// A replay file (`*.flt`), the name of a built-in scenario, or a scenario file.
+    /// A replay file (`*.flt`), a built-in scenario, or a scenario file.
     #[arg(value_name = "FILE.flt|SCENARIO")]
     pub what: String,
-    /// The real hosts; `sim bridge inventory` prints a file to start from.
+    /// Inventory of the real hosts; `sim bridge inventory` prints a template.
     #[arg(long, value_name = "FILE")]
     pub inventory: PathBuf,
-    /// The seed that draws the schedule, as with `sim run`. A replay file has its own.
+    /// Seed for the fault schedule, as in `sim run`. A replay file contains its own.
     #[arg(long)]
     pub seed: Option<u64>,
     /// Settings to override.
@@ -30,7 +30,7 @@ pub struct PlanArgs {
     pub set: crate::cli::set::SetArgs,
 }
 
-/// What is to be done, and the hosts that there are.
+/// The loaded scenario, schedule and inventory.
 pub(super) struct Given {
     pub(super) scenario: Scenario,
     pub(super) schedule: Schedule,
@@ -39,27 +39,28 @@ pub(super) struct Given {
 }
 
 impl PlanArgs {
-    /// Reads what was named.
+    /// Loads the scenario and the inventory.
     ///
     /// # Errors
-    /// A file is bad.
+    /// A file is invalid.
     pub(super) fn read(&self) -> Result<Given, Failure> {
-        // What is quick to read comes first: who has forgotten a host does not wait for the seed that shows a defect.
+        // Read the inventory first, so that an error in it is reported before the slow search for a seed that
+        // reproduces a known bug.
         let inventory = inventory(&self.inventory)?;
         let (scenario, schedule, seed) = input::schedule(&self.what, self.seed, &self.set)?;
         Ok(Given { scenario, schedule, seed, inventory })
     }
 
-    /// Plans it.
+    /// Compiles the schedule into a plan.
     ///
     /// # Errors
-    /// Hosts of servers are not in the inventory, or they are in Kubernetes.
+    /// A server's host is missing from the inventory, or the hosts are Kubernetes pods.
     pub(super) fn plan(&self, given: &Given) -> Result<Plan, Failure> {
         refuse_pods(&self.inventory, &given.inventory)?;
         plan::compile(&given.scenario, &given.schedule, &given.inventory).map_err(|missing| self.missing(&missing))
     }
 
-    /// Hosts that are not in the inventory.
+    /// Returns the error for hosts that are missing from the inventory.
     pub(super) fn missing(&self, missing: &[String]) -> Failure {
         let file = self.inventory.display();
         input::list(&missing.iter().map(|what| format!("{file}: {what}")).collect::<Vec<_>>())
@@ -74,20 +75,21 @@ pub(super) fn inventory(file: &std::path::Path) -> Result<Inventory, Failure> {
     Inventory::parse(&file.display().to_string(), &input::read(file)?).map_err(|errors| input::list(&errors))
 }
 
-/// The bridge itself reaches no pods.
+/// Rejects Kubernetes pods, which `sim bridge` cannot reach directly.
 ///
 /// # Errors
-/// The inventory has some.
+/// The inventory contains pods.
 pub(super) fn refuse_pods(file: &std::path::Path, inventory: &Inventory) -> Result<(), Failure> {
     if inventory.pods.is_empty() {
         return Ok(());
     }
     let file = file.display();
-    let how = "`sim bridge plan` prints a workflow of Chaos Mesh, which `kubectl apply` begins and `kubectl delete` takes back";
+    let how = "`sim bridge plan` prints a Chaos Mesh workflow; start it with `kubectl apply` and roll it back with \
+         `kubectl delete`";
     Err(Failure::Input(format!("{file}: these hosts are in Kubernetes: {how}")))
 }
 
-/// What happens when and where, what does not, and what goes otherwise than in a simulation.
+/// Formats the plan's steps with their times and hosts, the skipped faults, and the differences from a simulation.
 pub(super) fn overview(plan: &Plan) -> String {
     let mut out = format!("{}: {} on {} hosts\n", plan.scenario, show_span(plan.end), plan.hosts.len());
     // The same step on several hosts is one line.
@@ -113,7 +115,7 @@ pub(super) fn overview(plan: &Plan) -> String {
         let _ = writeln!(out, "  {:>8} - {:>8}  {text}{only}  on {}", time(at), time(until), hosts.join(", "));
     }
     for refusal in &plan.refused {
-        let _ = writeln!(out, "left out: {}: {}", refusal.text, refusal.reason);
+        let _ = writeln!(out, "skipped: {}: {}", refusal.text, refusal.reason);
     }
     for remark in &plan.remarks {
         let _ = writeln!(out, "note: {remark}");

@@ -24,29 +24,29 @@ use super::compare::{self, CompareArgs};
 use super::judge::{self, JudgeArgs};
 use super::planning::{Given, PlanArgs, inventory, overview, refuse_pods};
 
-/// How long a command may take that is asked for a role. Hosts wait longer for a sign of life.
+/// Timeout of the `--ask` command. It is shorter than the time that hosts wait for a heartbeat.
 const ASKED: Duration = Duration::from_secs(5);
-/// So many histories of a scenario are numbered in a folder.
+/// Highest number given to a scenario's history files in one directory.
 const MOST_HISTORIES: u32 = 9_999;
 
-/// `sim bridge run`.
+/// Arguments of `sim bridge run`.
 #[derive(Debug, Args)]
 pub struct RunCommand {
-    /// Whose schedule, and on which hosts.
+    /// The schedule and the hosts to apply it to.
     #[command(flatten)]
     pub of: PlanArgs,
-    /// Who fills a role that the schedule names, as in `--role controller=broker2`.
+    /// The process that holds a role named in the schedule, such as `--role controller=broker2`.
     #[arg(long = "role", value_name = "ROLE=PROCESS")]
     pub roles: Vec<String>,
-    /// A shell command that is asked when a fault begins that names a role: `$1` is the role, and it prints who fills it, as in
-    /// `broker2`.
+    /// Shell command that resolves a role when a fault that targets it begins. It receives the role as `$1` and prints
+    /// a process name, such as `broker2`.
     #[arg(long, value_name = "COMMAND")]
     pub ask: Option<String>,
-    /// Where the history goes of a run that is observed: of an inventory with an `observer`. Without it, a new file beside others,
-    /// `SCENARIO-1.history.jsonl`.
+    /// File for the history of an observed run (the inventory needs an `observer`). Default: the next unused
+    /// `SCENARIO-N.history.jsonl`.
     #[arg(long, value_name = "FILE")]
     pub history: Option<PathBuf>,
-    /// Put an observed run beside simulated ones of the same scenario: seeds `A..B`, B excluded.
+    /// Compare an observed run with simulated runs of the same scenario, on seeds `A..B` (B excluded).
     #[arg(long, value_name = "SEEDS", value_parser = seeds)]
     pub compare: Option<(u64, u64)>,
     /// Output format.
@@ -54,18 +54,18 @@ pub struct RunCommand {
     pub format: Format,
 }
 
-/// `sim bridge clean`.
+/// Arguments of `sim bridge clean`.
 #[derive(Debug, Args)]
 pub struct CleanCommand {
-    /// The real hosts.
+    /// Inventory of the real hosts.
     #[arg(long, value_name = "FILE")]
     pub inventory: PathBuf,
 }
 
-/// Carries a schedule out.
+/// Applies a schedule to real hosts.
 ///
 /// # Errors
-/// The input is bad, a host lacks something, or a step failed.
+/// The input is invalid, a host lacks a prerequisite, or a step failed.
 pub(super) fn run(args: &RunCommand) -> Result<Exit, Failure> {
     let given = args.of.read()?;
     let plan = args.of.plan(&given)?;
@@ -73,9 +73,7 @@ pub(super) fn run(args: &RunCommand) -> Result<Exit, Failure> {
     if !observed && (args.history.is_some() || args.compare.is_some()) {
         let what = if args.history.is_some() { "--history" } else { "--compare" };
         let file = args.of.inventory.display();
-        return Err(Failure::Input(format!(
-            "{what}: nobody observes the run; `observer` in {file} says how somebody does"
-        )));
+        return Err(Failure::Input(format!("{what}: the run is not observed; set `observer` in {file}")));
     }
     let roles = roles(&args.roles, observed || args.ask.is_some(), &plan)?;
     let (ask, stop) = (args.ask.clone(), campaign::interruptible()?);
@@ -85,7 +83,7 @@ pub(super) fn run(args: &RunCommand) -> Result<Exit, Failure> {
         desk.out.flush()?;
     }
     if plan.hosts.is_empty() {
-        return Err(Failure::Input("nothing of this schedule can be done on real hosts".to_owned()));
+        return Err(Failure::Input("no fault of this schedule can be applied to real hosts".to_owned()));
     }
     if !observed {
         return end(run::run(&plan, &mut desk));
@@ -98,7 +96,7 @@ pub(super) fn run(args: &RunCommand) -> Result<Exit, Failure> {
     if ended != Exit::Clean { Ok(ended) } else { tell(args, path) }
 }
 
-/// The file for a history, and where it is. Nothing that was measured is written over unless it is named.
+/// Creates the history file and returns it with its path. Only a file named by `--history` is ever overwritten.
 fn new_history(args: &RunCommand, scenario: &str) -> Result<(PathBuf, File), Failure> {
     let bad = |path: &Path, error: io::Error| Failure::Input(format!("{}: {error}", path.display()));
     if let Some(path) = &args.history {
@@ -117,7 +115,7 @@ fn new_history(args: &RunCommand, scenario: &str) -> Result<(PathBuf, File), Fai
     }
 }
 
-/// What the history comes to, as `sim bridge judge` and `sim bridge compare` say it.
+/// Reports on the history, as `sim bridge judge` and `sim bridge compare` do.
 fn tell(args: &RunCommand, history: PathBuf) -> Result<Exit, Failure> {
     if args.format == Format::Text {
         writeln!(output::stdout(), "\nhistory    {}", history.display())?;
@@ -132,10 +130,10 @@ fn tell(args: &RunCommand, history: PathBuf) -> Result<Exit, Failure> {
     Ok(if judged == Exit::Clean { compared } else { judged })
 }
 
-/// Takes back what is left on the hosts.
+/// Rolls back any faults left on the hosts.
 ///
 /// # Errors
-/// The inventory is bad, or a host cannot be reached.
+/// The inventory is invalid, or a host cannot be reached.
 pub(super) fn clean(args: &CleanCommand) -> Result<Exit, Failure> {
     let inventory = inventory(&args.inventory)?;
     refuse_pods(&args.inventory, &inventory)?;
@@ -152,7 +150,7 @@ fn end(result: Result<(), Vec<Trouble>>) -> Result<Exit, Failure> {
     Err(Failure::Input(troubles.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")))
 }
 
-/// Who fills which role. Unless somebody can be asked, all roles of the plan have to be filled.
+/// Parses the `--role` arguments. Unless `can_ask` is set, they must cover every role in the plan.
 fn roles(given: &[String], can_ask: bool, plan: &Plan) -> Result<BTreeMap<String, String>, Failure> {
     let steps = plan.hosts.iter().flat_map(|host| &host.steps);
     let holders: Vec<&Holder> = steps.flat_map(|step| &step.only_if).collect();
@@ -161,20 +159,20 @@ fn roles(given: &[String], can_ask: bool, plan: &Plan) -> Result<BTreeMap<String
         let valid: Vec<String> = holders.iter().map(ToString::to_string).collect();
         let Some(holder) = holders.iter().find(|holder| holder.to_string() == *text) else {
             let hint = scenarios::nearest::hint(text, valid.iter().map(String::as_str));
-            return Err(Failure::Input(format!("--role {text}: the schedule names nobody like that{hint}")));
+            return Err(Failure::Input(format!("--role {text}: the schedule has no such role and process{hint}")));
         };
         roles.insert(holder.role.clone(), holder.process.clone());
     }
     match holders.iter().find(|holder| !roles.contains_key(&holder.role)) {
         Some(Holder { role, process }) if !can_ask => Err(Failure::Input(format!(
-            "who is the {role}? Say it, as in --role {role}={process}, or how to find it out, by --ask COMMAND"
+            "the {role} is unknown; specify it, as in --role {role}={process}, or look it up with --ask COMMAND"
         ))),
         _ => Ok(roles),
     }
 }
 
-/// What a command prints that is asked for a role; `None` if it fails or takes too long.
-#[expect(clippy::disallowed_methods, reason = "who waits for a command is no part of a simulated run")]
+/// Runs the `--ask` command for a role and returns its first non-empty line, or `None` if it fails or times out.
+#[expect(clippy::disallowed_methods, reason = "waiting for an external command is not part of a simulated run")]
 fn ask(command: &str, role: &str) -> Option<String> {
     let mut asked = Command::new("sh");
     asked.args(["-c", command, "sh", role]).stdin(Stdio::null()).stdout(Stdio::piped());
@@ -183,16 +181,16 @@ fn ask(command: &str, role: &str) -> Option<String> {
     let (to, said) = mpsc::channel();
     thread::spawn(move || {
         let line = BufReader::new(answer).lines().map_while(Result::ok).find(|line| !line.trim().is_empty());
-        // Nobody may be waiting any more.
+        // The receiver may have timed out.
         let _ = to.send(line);
     });
     let name = said.recv_timeout(ASKED).ok().flatten().map(|line| line.trim().to_owned());
-    // It has said all that is wanted of it.
+    // Only the first line is needed.
     let _ = asked.kill().and_then(|()| asked.wait());
     name
 }
 
-/// Prints what happens.
+/// Prints the events of a run and resolves roles.
 struct Teller {
     out: Stdout,
     format: Format,
@@ -211,7 +209,7 @@ impl Desk for Teller {
             Format::Text => text(event),
             Format::Json => serde_json::to_string(event).unwrap_or_default(),
         };
-        // Standard output remembers by itself what it could not take.
+        // `Stdout` records write errors itself.
         let _ = writeln!(self.out, "{line}").and_then(|()| self.out.flush());
     }
 
@@ -228,16 +226,16 @@ fn text(event: &Event) -> String {
     match event {
         Event::Ready { host, clock_ahead_ms: None } => format!("{host}: ready"),
         Event::Ready { host, clock_ahead_ms: Some((ahead, exact)) } => {
-            format!("{host}: ready, its clock {ahead:+} ms from that here (to {exact} ms)")
+            format!("{host}: ready, clock offset {ahead:+} ms (within {exact} ms)")
         }
-        Event::Started { .. } => "started; Ctrl-C takes everything back".to_owned(),
+        Event::Started { .. } => "started; Ctrl-C rolls everything back".to_owned(),
         Event::Step { host, is_begin, due_ms, done_ms: (_, done), text, .. } => {
             let (s, ms) = (done / 1_000, done % 1_000);
-            let verb = if *is_begin { "begins" } else { "is over" };
+            let verb = if *is_begin { "begins" } else { "ends" };
             format!("  {s:>4}.{ms:03}  {host}: {text} {verb} ({} ms late)", done.saturating_sub(*due_ms))
         }
         Event::Role { role, process: Some(process) } => format!("{process} is the {role}"),
-        Event::Role { role, process: None } => format!("nobody is the {role}: nothing happens to it"),
+        Event::Role { role, process: None } => format!("no process is the {role}; the fault is skipped"),
         Event::Phase { phase: Phase::Faults } => "the warm-up is over, and the cluster is healthy".to_owned(),
         Event::Phase { phase: Phase::Quiet } => "all faults have ended; waiting for the cluster to recover".to_owned(),
         Event::Phase { .. } => "final read: producers stop, and consumers catch up".to_owned(),

@@ -67,7 +67,7 @@ impl Comparison {
         fixed.map(|timed| text::fault(timed, scenario)).chain(random).collect()
     }
 
-    /// Returns what limits the results: settings that are not simulated, and outages that outlast the run.
+    /// Returns caveats: settings that are not simulated, and outages that outlast the run.
     pub(super) fn caveats(&self) -> Vec<String> {
         let mut all = Vec::new();
         for gap in self.outcomes.iter().flat_map(|outcome| answer::not_simulated(&outcome.variant.scenario)) {

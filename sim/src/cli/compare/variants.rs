@@ -10,7 +10,7 @@ use crate::cli::repeat::Again;
 use crate::cli::{Failure, plan};
 use crate::report::text::members;
 
-/// Most variants of one comparison.
+/// Maximum number of variants in a comparison.
 const MOST: usize = 32;
 
 type Pair = (String, String);

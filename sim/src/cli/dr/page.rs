@@ -61,7 +61,7 @@ fn dots<T: Copy + Ord>(
         })
     };
     let mut rows: Vec<DotRow> = cells.iter().filter_map(row).collect();
-    // Strategies are compared, disaster by disaster.
+    // Group the rows by disaster, so that strategies can be compared.
     let disasters: Vec<String> = cells.iter().map(|cell| cell.disaster.word()).collect();
     rows.sort_by_key(|row| disasters.iter().position(|word| *word == row.group));
     (!rows.is_empty()).then(|| Part::Dots(Dots { title: title.to_owned(), unit, rows }))

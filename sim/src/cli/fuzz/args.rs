@@ -9,44 +9,44 @@ use super::super::cluster::ClusterArgs;
 use super::super::gate::GateArgs;
 use crate::fuzz::spec::Strategy;
 
-/// `sim fuzz`.
+/// Arguments of `sim fuzz`.
 #[derive(Debug, Args)]
 pub struct FuzzArgs {
-    /// The name of a built-in scenario, or a scenario file, that worlds are drawn from. Default: `stretch-cluster` with 120 s of
-    /// faults, 1 topic of 10 partitions, 100 records/s.
+    /// Built-in scenario or scenario file from which cluster configurations are generated. Default: `stretch-cluster`
+    /// with 120 s of faults, 1 topic with 10 partitions, and 100 records/s.
     #[arg(long, value_name = "NAME|FILE")]
     pub scenario: Option<String>,
-    /// Or an operator's own files.
+    /// Configuration files of the user's own cluster.
     #[command(flatten)]
     pub cluster: ClusterArgs,
-    /// Seeds `A..B`, B excluded. Default: 0..100, or from 0 on with `--for`.
+    /// Seeds `A..B`, B excluded. Default: 0..100, or unbounded from 0 with `--for`.
     #[arg(long, value_name = "A..B", value_parser = seeds)]
     pub seeds: Option<(u64, u64)>,
-    /// Stop after this time, e.g. `10m`. Cases under way are finished.
+    /// Stop after this time, such as `10m`. Runs in progress are completed.
     #[arg(long = "for", value_name = "SPAN")]
     pub time: Option<String>,
-    /// Which faults: wan, disk, clock, flap, everything.
+    /// Fault profile: wan, disk, clock, flap or everything.
     #[arg(long, default_value = "everything", value_name = "WORD")]
     pub profile: String,
-    /// How schedules are chosen.
+    /// Search strategy.
     #[arg(long, value_enum, default_value_t = StrategyArg::Random)]
     pub strategy: StrategyArg,
-    /// Keep the scenario's own cluster, settings and clients; without it each world draws them too.
+    /// Keep the scenario's own cluster, settings and clients instead of generating them at random.
     #[arg(long)]
     pub keep_configuration: bool,
-    /// Switch a known defect on; may be given several times. `sim defects list` names them.
+    /// Enable a known bug. Repeatable; `sim defects list` shows the names.
     #[arg(long, value_name = "WORD")]
     pub defect: Vec<String>,
-    /// Runs at a time; 0 is one per core. Results do not depend on it.
+    /// Number of parallel runs; 0 means one per core. Results do not depend on it.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
-    /// Run part I of N of the worlds.
+    /// Run only shard I of N. Seeds that share a generated configuration stay in one shard.
     #[arg(long, value_name = "I/N", default_value = "1/1", value_parser = shard)]
     pub shard: (u64, u64),
-    /// What is written, besides the report.
+    /// Output files.
     #[command(flatten)]
     pub outputs: Outputs,
-    /// Run nothing: print the first seed's case as a scenario file with an explicit schedule.
+    /// Print the first seed's case as a scenario file with an explicit schedule, without running anything.
     #[arg(long)]
     pub show: bool,
     /// Changes to the scenario.
@@ -57,10 +57,10 @@ pub struct FuzzArgs {
     pub gate: GateArgs,
 }
 
-/// What a campaign writes, besides its report.
+/// Outputs of a campaign in addition to its report.
 #[derive(Clone, Debug, Args)]
 pub struct Outputs {
-    /// Keep results and replay files here, and continue where an earlier campaign with the same options ended.
+    /// Store results and replay files in this directory, and resume an earlier campaign with the same options.
     #[arg(long, short, visible_alias = "output", value_name = "DIR")]
     pub out: Option<PathBuf>,
     /// Write a JUnit report.
@@ -69,17 +69,17 @@ pub struct Outputs {
     /// Write a summary as JSON.
     #[arg(long, value_name = "FILE")]
     pub json: Option<PathBuf>,
-    /// Print annotations for a CI system. Default: those of GitHub if `GITHUB_ACTIONS` is `true`.
+    /// Print annotations for a CI system. Default: `github` if `GITHUB_ACTIONS` is `true`.
     #[arg(long, value_enum, value_name = "WHERE")]
     pub annotate: Option<Annotate>,
 }
 
-/// `--strategy`.
+/// Values of `--strategy`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum StrategyArg {
-    /// Each schedule is drawn from its seed.
+    /// Generate each schedule from its seed.
     Random,
-    /// Schedules that reached something new are kept and changed.
+    /// Keep and mutate schedules that reach new coverage.
     Guided,
 }
 
@@ -92,16 +92,16 @@ impl From<StrategyArg> for Strategy {
     }
 }
 
-/// `--annotate`.
+/// Values of `--annotate`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Annotate {
-    /// Workflow commands of GitHub Actions.
+    /// GitHub Actions workflow commands.
     Github,
-    /// None.
+    /// No annotations.
     Never,
 }
 
-/// `1/4`: part 1 of 4.
+/// Parses a shard such as `1/4`.
 fn shard(text: &str) -> Result<(u64, u64), String> {
     let expected = || "expected I/N with 1 <= I <= N, such as 1/4".to_owned();
     let (part, of) = text.split_once('/').ok_or_else(expected)?;

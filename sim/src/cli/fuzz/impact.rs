@@ -14,7 +14,7 @@ use crate::report::answer::{Metrics, Status};
 use crate::report::numbers::percent;
 use crate::report::verdict::rows;
 
-/// More causes than this are left to the JSON summary.
+/// Maximum number of causes to print. The JSON summary lists all.
 const MOST_CAUSES: usize = 5;
 /// The recovery time of a run that did not recover, or stopped at a violation before it could.
 const NEVER: u64 = u64::MAX;
@@ -65,7 +65,7 @@ impl<'a> Impacts<'a> {
         self.results.values().filter_map(|result| Some((result.seed, result.metrics.as_deref()?)))
     }
 
-    /// Runs that passed, were degraded and failed. A run that was not measured counts only if it failed.
+    /// Counts the runs that passed, were degraded and failed. An unmeasured run counts only if it failed.
     fn counts(&self) -> [u64; 3] {
         let count = |wanted| self.results.values().filter(|result| status(result) == Some(wanted)).count() as u64;
         [Status::Pass, Status::Degraded, Status::Fail].map(count)
@@ -77,7 +77,7 @@ impl<'a> Impacts<'a> {
         worst.filter(|worst| *worst > Status::Pass || self.measured().count() == self.results.len())
     }
 
-    /// The first line.
+    /// Returns the first line of the report.
     pub(super) fn headline(&self) -> String {
         let all = many(self.results.len() as u64, self.one);
         let Some(worst) = self.status() else {
@@ -106,7 +106,7 @@ impl<'a> Impacts<'a> {
         })
     }
 
-    /// Label, then minimum, median, maximum and worst seed.
+    /// Returns one row per metric: its label, then minimum, median, maximum and worst seed.
     fn table(&self) -> Vec<(&'static str, [String; 4])> {
         let shown = self.spreads().filter(|(metric, spread)| metric.always || spread.max > 0);
         let row = |(metric, spread): (&Metric, Spread)| {
@@ -119,7 +119,7 @@ impl<'a> Impacts<'a> {
         shown.map(row).collect()
     }
 
-    /// The headline, the causes and the table.
+    /// Formats the headline, the causes and the table.
     pub(super) fn text(&self) -> String {
         let mut out = self.headline() + "\n";
         let (measured, table) = (self.measured().count(), self.table());

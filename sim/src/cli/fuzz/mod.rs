@@ -1,4 +1,4 @@
-//! `sim fuzz`: many schedules, and what they broke.
+//! `sim fuzz`: runs many generated fault schedules and reports the failures.
 
 pub(super) mod args;
 mod impact;
@@ -28,7 +28,7 @@ use crate::fuzz::measured::Measured;
 use crate::fuzz::spec::{Spec, Strategy};
 
 const DEFAULT_SCENARIO: &str = "stretch-cluster";
-/// Seeds, if neither they nor a time are given.
+/// Seed range used if neither `--seeds` nor `--for` is given.
 const DEFAULT_SEEDS: (u64, u64) = (0, 100);
 
 /// Runs a campaign.
@@ -67,9 +67,9 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
             )
         }
     };
-    // An interrupt may come after the last news.
+    // An interrupt may arrive after the last progress event.
     let ran = ran.and_then(|()| session.borrow_mut().on_news(News::Tick, &stop));
-    // What was found before a disk was full is told as well.
+    // Report the findings even if the campaign ended with an error, such as a full disk.
     let verdict = session.into_inner().finish(
         &args.outputs,
         &spec,
@@ -79,7 +79,7 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
     Ok(verdict.despite(ran.err()))
 }
 
-/// The note on expectations of the scenario that a campaign does not check; empty if there are none.
+/// Returns a note on the scenario's expectations that a campaign does not check; empty if there are none.
 fn unchecked(scenario: &Scenario, configuration: Configuration) -> String {
     let mut kept = scenario.clone();
     kept.drop_schedule_expectations();
@@ -99,7 +99,7 @@ fn unchecked(scenario: &Scenario, configuration: Configuration) -> String {
     }
 }
 
-/// What the flags mean.
+/// Builds the campaign specification from the flags.
 fn spec(args: &FuzzArgs) -> Result<Spec, Failure> {
     let own_files = args.cluster.is_given();
     let scenario = if args.scenario.is_none() && !args.cluster.has_files() {
@@ -112,7 +112,7 @@ fn spec(args: &FuzzArgs) -> Result<Spec, Failure> {
         base(args.scenario.as_deref(), &args.defect, &args.changes)?
     };
     if args.strategy == StrategyArg::Guided && args.shard.1 > 1 {
-        let why = "guided search learns from all of its cases; give each machine other `--seeds` instead";
+        let why = "guided search learns from all of its cases; give each machine different `--seeds` instead";
         return Err(Failure::Input(format!("--shard {}/{}: {why}", args.shard.0, args.shard.1)));
     }
     let profile = Profile::parse(&args.profile).map_err(|error| Failure::Input(format!("--profile: {error}")))?;
@@ -139,18 +139,18 @@ fn spec(args: &FuzzArgs) -> Result<Spec, Failure> {
     if to.is_some_and(|to| !(from..to).any(|seed| spec.includes(seed))) {
         let ((part, of), seeds) = (args.shard, spec.seeds());
         return Err(Failure::Input(format!(
-            "--shard {part}/{of}: none of the seeds {seeds} is in this part. {SEEDS_PER_WORLD} seeds share a world and stay \
-             together, so that {of} parts take {} seeds or more",
+            "--shard {part}/{of}: this shard contains none of the seeds {seeds}. Groups of {SEEDS_PER_WORLD} \
+             seeds share a configuration and stay together, so {of} shards need at least {} seeds",
             of.saturating_mul(SEEDS_PER_WORLD)
         )));
     }
     Ok(spec)
 }
 
-/// The scenario that worlds are drawn from. Without a name it is the small one that campaigns run by default.
+/// Returns the scenario from which configurations are generated. Without a name, that is the small default scenario.
 ///
 /// # Errors
-/// There is no such scenario or defect, or a change does not fit.
+/// There is no such scenario or known bug, or a change is invalid.
 pub(super) fn base(name: Option<&str>, defects: &[String], changes: &Changes) -> Result<Scenario, Failure> {
     let scenario = input::scenario(name.unwrap_or(DEFAULT_SCENARIO))?;
     let mut changes = changes.clone();
@@ -166,30 +166,30 @@ pub(super) fn base(name: Option<&str>, defects: &[String], changes: &Changes) ->
     changed(scenario, defects, &changes)
 }
 
-/// The scenario with these defects and changes.
+/// Applies the known bugs and changes to the scenario.
 fn changed(mut scenario: Scenario, defects: &[String], changes: &Changes) -> Result<Scenario, Failure> {
     switch_on(&mut scenario, defects)?;
     if let Some(phase) = changes.duration.as_deref().and_then(length) {
-        // Worlds leave the scenario's own faults out; those that no longer fit must not refuse the rest.
+        // A campaign ignores the scenario's own faults, so those that no longer fit must not fail validation.
         scenario.faults.retain(|fault| fault.last_event() <= phase);
     }
     plan::change(&mut scenario, changes)?;
     Ok(scenario)
 }
 
-/// The defect of a word, or of its id.
+/// Looks up a known bug by name or id.
 ///
 /// # Errors
-/// There is none.
+/// There is no such bug.
 pub(super) fn defect(word: &str) -> Result<Defect, Failure> {
     Defect::ALL.iter().copied().find(|defect| defect.word() == word || defect.facts().id == word).ok_or_else(|| {
         let known = Defect::ALL.iter().map(|defect| defect.word());
         let hint = scenarios::nearest::hint(word, known);
-        Failure::Input(format!("there is no defect `{word}`{hint}; `sim defects list` names them all"))
+        Failure::Input(format!("unknown defect `{word}`{hint}; `sim defects list` shows all known bugs"))
     })
 }
 
-/// Switches defects on, as if the scenario file had named them.
+/// Enables known bugs, as if the scenario file had listed them.
 fn switch_on(scenario: &mut Scenario, words: &[String]) -> Result<(), Failure> {
     for word in words {
         let defect = defect(word)?;
@@ -210,8 +210,7 @@ fn switch_on(scenario: &mut Scenario, words: &[String]) -> Result<(), Failure> {
 
 fn time(text: &str) -> Result<Duration, Failure> {
     let span = length(text).filter(|span| span.as_ns() > 0);
-    let expected =
-        || Failure::Input(format!("--for {text}: expected a number with a unit, above zero, such as 90s or 10m"));
+    let expected = || Failure::Input(format!("--for {text}: expected a positive duration, such as 90s or 10m"));
     span.map(|span| Duration::from_nanos(span.as_ns())).ok_or_else(expected)
 }
 

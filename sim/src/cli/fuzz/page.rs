@@ -1,4 +1,4 @@
-//! A campaign as a page: every case, what broke, and what was reached.
+//! The HTML report of a campaign: every case, the failures, and the coverage.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -18,7 +18,7 @@ use crate::page::sheet::{self, Bars, Cases, FailureKind, Part, Sheet};
 use crate::report::command::command;
 use crate::report::violations::known_defect;
 
-/// The page. Replay files lie in `folder`, and commands work where the campaign was begun.
+/// Renders the report. Replay files are in `folder`, and the commands work from the campaign's working directory.
 pub(super) fn html(
     spec: &Spec,
     results: &BTreeMap<u64, CaseResult>,
@@ -47,7 +47,7 @@ pub(super) fn html(
                     failures,
                 }),
                 Part::Bars(Bars {
-                    title: format!("What {cases} reached"),
+                    title: format!("Share of {cases} that reached each state"),
                     bars: summary.reached.iter().map(share).collect(),
                 }),
             ])
@@ -57,18 +57,18 @@ pub(super) fn html(
 }
 
 fn failure(group: &Group, repeat: &Repeat, folder: &Path, defects: Defects) -> FailureKind {
-    let mut commands = vec![Command { what: "The smallest seed again", text: repeat.command(group.smallest) }];
+    let mut commands = vec![Command { what: "Repeat the smallest seed", text: repeat.command(group.smallest) }];
     if let Some(file) = &group.replay {
         let file = folder.join(file).display().to_string();
-        commands.push(Command { what: "A page of that run", text: command(["report", &file]) });
-        commands.push(Command { what: "Make it small", text: command(["shrink", &file]) });
+        commands.push(Command { what: "Write its HTML report", text: command(["report", &file]) });
+        commands.push(Command { what: "Shrink it", text: command(["shrink", &file]) });
     }
     let cause = known_defect(&group.law, Instant::ZERO, defects);
     let what = cause.map_or_else(|| group.what.clone(), |cause| format!("{}. {}", group.what, cause.text));
     FailureKind { law: group.law.clone(), what, seeds: group.seeds, commands }
 }
 
-/// First and last of the numbers that follow one another.
+/// Groups consecutive seeds into inclusive ranges.
 fn stretches(seeds: impl Iterator<Item = u64>) -> Vec<(u64, u64)> {
     let mut stretches: Vec<(u64, u64)> = Vec::new();
     for seed in seeds {
@@ -80,7 +80,7 @@ fn stretches(seeds: impl Iterator<Item = u64>) -> Vec<(u64, u64)> {
     stretches
 }
 
-/// The seeds that failed, each with the position of its kind.
+/// Returns the failed seeds, each with the index of its failure group.
 fn failed(results: &BTreeMap<u64, CaseResult>, summary: &Summary) -> Vec<(u64, usize)> {
     let kinds = summary.groups.iter().enumerate();
     let kinds: BTreeMap<(&str, &str), usize> =
@@ -93,7 +93,7 @@ fn failed(results: &BTreeMap<u64, CaseResult>, summary: &Summary) -> Vec<(u64, u
 }
 
 #[test]
-fn seeds_in_a_row_are_one_stretch() {
+fn consecutive_seeds_form_one_range() {
     assert_eq!(stretches([].into_iter()), []);
     assert_eq!(stretches([0, 1, 2, 8, 9, 24, u64::MAX].into_iter()), [(0, 2), (8, 9), (24, 24), (u64::MAX, u64::MAX)]);
 }

@@ -1,16 +1,16 @@
-//! How a campaign shows that it goes on: a bar on a terminal, a line now and then elsewhere.
+//! Campaign progress: a bar on a terminal, otherwise an occasional line.
 
 use std::time::Duration;
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-/// Between two lines where there is no terminal.
+/// Interval between progress lines when there is no terminal.
 const LINE_EVERY: Duration = Duration::from_secs(15);
 
 /// Progress on standard error.
 pub(super) struct Progress {
     bar: ProgressBar,
-    /// What is counted.
+    /// Plural noun for the unit of progress.
     cases: &'static str,
     total: Option<u64>,
     last_line: Duration,
@@ -19,7 +19,7 @@ pub(super) struct Progress {
 }
 
 impl Progress {
-    /// `finished` of `total` cases are done already.
+    /// Creates the display, with `finished` of `total` cases already done.
     pub(super) fn new(cases: &'static str, total: Option<u64>, finished: u64, failures: u64) -> Self {
         let bar = match total {
             Some(total) => ProgressBar::new(total),
@@ -38,14 +38,14 @@ impl Progress {
         Self { bar, cases, total, last_line: Duration::ZERO, ran: 0, failures }
     }
 
-    /// A case is finished.
+    /// Records a finished case.
     pub(super) fn finished(&mut self, failed: bool) {
         self.ran += 1;
         self.failures += u64::from(failed);
         self.bar.inc(1);
     }
 
-    /// So much time has passed since the beginning. Returns the line to be printed, if it is time for one and there is no terminal.
+    /// Updates the display. Returns a line to print if one is due and there is no terminal.
     pub(super) fn tick(&mut self, elapsed: Duration) -> Option<String> {
         let rate = self.rate(elapsed);
         let message = format!("{rate:.1} {}/s, {} failed", self.cases, self.failures);
@@ -62,13 +62,13 @@ impl Progress {
         Some(format!("{}{of} {}, {message}", self.bar.position(), self.cases))
     }
 
-    /// Cases a second, of those that were run now.
+    /// Returns cases per second, counting only those run by this process.
     fn rate(&self, elapsed: Duration) -> f64 {
         let seconds = elapsed.as_secs_f64();
         if seconds > 0.0 { self.ran as f64 / seconds } else { 0.0 }
     }
 
-    /// Takes the bar away.
+    /// Removes the bar.
     pub(super) fn clear(&self) {
         self.bar.finish_and_clear();
     }

@@ -1,16 +1,16 @@
-//! The command that runs one seed of a campaign again.
+//! Builds the command that repeats one seed of a campaign.
 
 use super::super::repeat::{self, Again};
 use super::args::FuzzArgs;
 use crate::fuzz::spec::{Spec, Strategy};
 
-/// What has to be typed again.
+/// Template of the command that repeats a seed.
 #[derive(Debug)]
 pub(in crate::cli) enum Repeat {
     /// `sim fuzz`.
     Campaign {
         again: Again,
-        /// Of a guided search: a case follows from those before it, so that they have to be run as well.
+        /// First seed of a guided search. Each case depends on the earlier ones, which must be run too.
         from: Option<u64>,
     },
     /// `sim run`.
@@ -18,14 +18,14 @@ pub(in crate::cli) enum Repeat {
 }
 
 impl Repeat {
-    /// Of this campaign. Which seeds were run is no part of a case, nor is what was written of it.
+    /// Creates the template for a campaign, without the flags that select seeds or outputs.
     pub(super) fn new(spec: &Spec) -> Self {
         let all_but = ["seeds", "time", "jobs", "shard", "out", "junit", "json", "annotate", "show"];
         let words = [vec!["fuzz".to_owned()], repeat::options::<FuzzArgs>(&all_but)].concat();
         Self::Campaign { again: Again::new(words), from: (spec.strategy == Strategy::Guided).then_some(spec.from) }
     }
 
-    /// The command for a case.
+    /// Returns the command that repeats `seed`.
     pub(super) fn command(&self, seed: u64) -> String {
         match self {
             Self::Campaign { again, from } => {

@@ -1,8 +1,9 @@
-//! Tests of real runs against simulated ones that are valid for a single real run.
+//! Statistical tests of real runs against simulated ones, valid even for a single real run.
 //!
-//! The simulated runs are a prediction, and a real result disagrees if it is outside of it: an outcome that no seed has, or a number
-//! beyond their range by more than the tolerance. A significance level alone would not do, since one run against `n` seeds never
-//! gives a p-value below `1 / (n + 1)`. With enough runs, a result inside the range disagrees too if it is significant.
+//! The simulated runs are a prediction. A real result disagrees if it falls outside it: an outcome that no seed
+//! produced, or a number beyond the simulated range by more than the tolerance. A significance level alone is not
+//! enough, since one run against `n` seeds never gives a p-value below `1 / (n + 1)`. With enough runs, a result inside
+//! the range also disagrees if it is significant.
 
 use std::collections::BTreeSet;
 
@@ -14,11 +15,11 @@ use crate::fidelity::exact;
 
 /// Significance level for results inside the simulated range.
 pub(super) const SIGNIFICANCE: f64 = 0.01;
-/// Tolerance as a share of the real value: real hosts have other work to do as well.
+/// Tolerance as a fraction of the real value, to allow for other load on real hosts.
 const SHARE: f64 = 0.1;
-/// Least tolerance of times. Recovery is sampled once a second.
+/// Minimum tolerance for times, in seconds. Recovery is sampled once a second.
 const SECONDS: f64 = 1.0;
-/// Least tolerance of counts.
+/// Minimum tolerance for counts.
 const COUNT: f64 = 2.0;
 
 /// Returns a row for every invariant that any run violated, and for every metric that is not 0 in all runs.
@@ -42,13 +43,13 @@ impl Test {
         Self { p, disagreement: is_outside.then_some(outside).or(unlikely) }
     }
 
-    /// Tests an event that occurred in the first number of runs and not in the second.
+    /// Tests how often an event occurred. Each argument is `[runs with the event, runs without it]`.
     fn of_event(real: [u64; 2], simulated: [u64; 2]) -> Self {
         let is_outside = real.iter().zip(simulated).any(|(real, simulated)| *real > 0 && simulated == 0);
         Self::new(exact::p_value(&real, &simulated), is_outside, "no simulated run has this outcome")
     }
 
-    /// Tests the rank of the real value among the simulated ones; of several real values, that of the middle one.
+    /// Tests the rank of the real value (the median, if there are several) among the simulated ones.
     fn of_values(real: &[f64], simulated: &[f64], least_tolerance: f64) -> Self {
         let mut real = real.to_vec();
         real.sort_by(f64::total_cmp);
@@ -77,7 +78,7 @@ fn of_invariant(law: Law, real: &[Measures], simulated: &[Measures]) -> Finding 
     let count = |runs: &[Measures]| split(runs.iter().filter(|run| run.violated.contains(&law)).count(), runs);
     let (real, simulated) = (count(real), count(simulated));
     let text = |[violated, passed]: [u64; 2]| format!("{violated} of {}", violated + passed);
-    Test::of_event(real, simulated).finding(format!("{} broken", law.name()), text(real), text(simulated))
+    Test::of_event(real, simulated).finding(format!("{} violated", law.name()), text(real), text(simulated))
 }
 
 fn of_metric(metric: Metric, real: &[Measures], simulated: &[Measures]) -> Option<Finding> {

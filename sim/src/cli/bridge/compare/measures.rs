@@ -1,5 +1,5 @@
-//! What is compared of a run, taken in the same way of a real and of a simulated one: the jury of both sees no more than the observers
-//! of real hosts.
+//! The metrics that are compared. Real and simulated runs are measured in the same way: in both, the checker sees only
+//! what observers of real hosts can see.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -14,7 +14,7 @@ use replay::verdict::judge::Judgement;
 
 use crate::run::Run;
 
-/// The measures of a run.
+/// Measurements of one run.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Measures {
     /// Violated invariants.
@@ -23,7 +23,7 @@ pub(super) struct Measures {
     pub(super) numbers: BTreeMap<Metric, f64>,
 }
 
-/// A number that is taken of a run.
+/// A quantity measured in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Metric {
     Recovery,
@@ -44,23 +44,23 @@ pub(super) enum Metric {
 impl Metric {
     pub(super) fn name(self) -> String {
         match self {
-            Self::Recovery => "recovered after the last fault (s)".to_owned(),
-            Self::Back(law) => format!("{} again (s)", law.name()),
+            Self::Recovery => "recovery after the last fault (s)".to_owned(),
+            Self::Back(law) => format!("{} restored after (s)", law.name()),
             Self::NoController => "no active controller (s)".to_owned(),
             Self::SeveralControllers => "several active controllers (s)".to_owned(),
-            Self::ControllerElections => "controllers elected".to_owned(),
-            Self::ZooKeeperElections => "ZooKeeper leaders elected".to_owned(),
-            Self::LeaderChanges => "partitions given another leader".to_owned(),
-            Self::IsrShrinks => "ISRs shrunk".to_owned(),
-            Self::IsrExpansions => "ISRs expanded".to_owned(),
-            Self::LongestOutage => "nothing acknowledged for (s)".to_owned(),
-            Self::LongestGap => "the worst partition acknowledged nothing for (s)".to_owned(),
-            Self::Unknown => "records whose fate is unknown".to_owned(),
-            Self::Refused => "records refused".to_owned(),
+            Self::ControllerElections => "controller elections".to_owned(),
+            Self::ZooKeeperElections => "ZooKeeper leader elections".to_owned(),
+            Self::LeaderChanges => "partition leader changes".to_owned(),
+            Self::IsrShrinks => "ISR shrinks".to_owned(),
+            Self::IsrExpansions => "ISR expansions".to_owned(),
+            Self::LongestOutage => "longest total write outage (s)".to_owned(),
+            Self::LongestGap => "longest write outage of a partition (s)".to_owned(),
+            Self::Unknown => "indeterminate writes".to_owned(),
+            Self::Refused => "rejected writes".to_owned(),
         }
     }
 
-    /// Whether it counts things; the others are times.
+    /// Returns whether the metric is a count rather than a time.
     pub(super) fn is_count(self) -> bool {
         !matches!(
             self,
@@ -75,14 +75,14 @@ impl Metric {
 }
 
 impl Measures {
-    /// Of a run on real hosts.
+    /// Measures a run on real hosts.
     pub(super) fn of_history(history: &History) -> Self {
         let mut figures = Figures::new(history.start());
         let verdict = history.judge(&mut |seen, _| figures.observe(seen));
         Self::new(&verdict.judgement, &figures.of(verdict.ended, &verdict.judgement))
     }
 
-    /// Of a simulated run, whose jury sees as much as that of the real ones.
+    /// Measures a simulated run, with the checker limited to the visibility of the real runs.
     pub(super) fn simulated(run: Run, sight: Sight) -> Self {
         let (start, quiet) = (run.start(), run.faults_end());
         let mut bench = Bench::new(run.scenario(), run.deployment(), start, sight);
@@ -104,7 +104,7 @@ impl Measures {
         Self::new(&judgement, &figures.of(ended, &judgement))
     }
 
-    /// Returns the metrics that the run has a value of.
+    /// Returns the metrics that have a value in this run.
     pub(super) fn metrics(&self) -> impl Iterator<Item = Metric> {
         self.numbers.keys().copied()
     }

@@ -57,7 +57,7 @@ pub(super) struct Start {
     scenario: Arc<Scenario>,
     schedule: Schedule,
     leaders: Leaders,
-    /// The real run's state, in words.
+    /// Description of the real run's initial state.
     pub(super) text: String,
 }
 
