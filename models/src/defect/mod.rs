@@ -1,4 +1,5 @@
-//! Known defects of the real systems as switches, and the versions that had them. Off is the repaired rule.
+//! Known bugs ("defects") of the real systems as flags, and the versions they affect. With a flag off, the model has
+//! the fixed behaviour.
 
 mod table;
 
@@ -11,7 +12,7 @@ pub use table::Defect;
 
 use crate::release::Release;
 
-/// Which system has a defect, and in whose `defects:` of a scenario file it is switched on.
+/// The system that has the bug, which is also the scenario section whose `defects:` list enables it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum System {
     /// Brokers, controller, and Kafka's clients.
@@ -20,7 +21,8 @@ pub enum System {
     ZooKeeper,
 }
 
-/// How many random schedules its catalogue expects to pass before one shows a defect; the easiest of its ways counts.
+/// Estimated difficulty of a bug: the number of random schedules that the bug catalogue expects to run before one
+/// triggers it, by its easiest route.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Mark {
     /// Up to about 100.
@@ -41,38 +43,40 @@ impl fmt::Display for Mark {
     }
 }
 
-/// What is publicly known of a defect.
+/// Public information about a known bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Facts {
-    /// Its id in the catalogue; `X..` is not in the catalogue.
+    /// Id in the bug catalogue; ids that start with `X` are not in the catalogue.
     pub id: &'static str,
-    /// The word for it in scenario files.
+    /// The name used in scenario files.
     pub word: &'static str,
-    /// How hard the catalogue expects it to be to find; `None` where it does not say.
+    /// The catalogue's difficulty estimate, if it has one.
     pub mark: Option<Mark>,
-    /// The ticket that tells of it.
+    /// The ticket that reports the bug.
     pub ticket: &'static str,
-    /// Whose it is.
+    /// The affected system.
     pub system: System,
-    /// The laws that fall with it, the one that sees it first in front.
+    /// The invariants that the bug violates, starting with the one that detects it first.
     pub laws: &'static [&'static str],
-    /// The first release of each line with the repaired rule, as [`Release::has`] reads them; `never` where no release has it.
+    /// The first fixed version of each release line, in the syntax of [`Release::has`]; `never` if no version has a
+    /// fix.
     pub fixed_in: &'static str,
-    /// The first release of each line that has the defect; `None` if it is older than every release that scenarios can name.
+    /// The first affected version of each release line; `None` if the bug predates every version that scenarios can
+    /// name.
     pub since: Option<&'static str>,
-    /// The newest `inter.broker.protocol.version` whose rules it needs: it went with them, or is a part of them.
+    /// The newest `inter.broker.protocol.version` with the behaviour that the bug depends on or is part of.
     pub protocol: Option<&'static str>,
-    /// Defects without which it cannot come about, which it switches on as well.
+    /// Bugs that this one depends on. Enabling it enables them too.
     pub implies: &'static [Defect],
 }
 
 impl Defect {
-    /// The word for it in scenario files.
+    /// Returns the name used in scenario files.
     pub fn word(self) -> &'static str {
         self.facts().word
     }
 
-    /// The ticket that tells of it.
+    /// Returns the ticket that reports the bug.
     pub fn ticket(self) -> &'static str {
         self.facts().ticket
     }
@@ -84,7 +88,7 @@ impl fmt::Display for Defect {
     }
 }
 
-/// A set of defects that are switched on.
+/// A set of enabled bugs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Defects(u128);
 
@@ -92,7 +96,8 @@ pub struct Defects(u128);
 const _: () = assert!(Defect::ALL.len() <= u128::BITS as usize);
 
 impl Hash for Defects {
-    /// The second word counts only if it says something: fingerprints of runs without the later defects are those of one word.
+    /// Hashes the high 64 bits only if any is set, so that runs without the later bugs keep their one-word
+    /// fingerprints.
     fn hash<H: Hasher>(&self, state: &mut H) {
         state.write_u64(self.0 as u64);
         let later = (self.0 >> u64::BITS) as u64;
@@ -103,47 +108,48 @@ impl Hash for Defects {
 }
 
 impl Defects {
-    /// All switched off.
+    /// The empty set.
     pub const NONE: Self = Self(0);
 
-    /// Whether `defect` is switched on.
+    /// Returns whether `defect` is enabled.
     pub const fn has(self, defect: Defect) -> bool {
         self.0 >> defect as u8 & 1 == 1
     }
 
-    /// With `defect`, and what it implies, switched on as well.
+    /// Returns the set with `defect` and the bugs it implies enabled.
     #[must_use]
     pub fn with(self, defect: Defect) -> Self {
         let implied = defect.facts().implies.iter().copied();
         implied.fold(Self(self.0 | 1 << defect as u8), Self::with)
     }
 
-    /// With `defect` alone switched off: what it implied stays.
+    /// Returns the set with only `defect` disabled; the bugs it implied stay enabled.
     #[must_use]
     pub const fn without(self, defect: Defect) -> Self {
         Self(self.0 & !(1 << defect as u8))
     }
 
-    /// Everything that is on in either.
+    /// Returns the union of two sets.
     #[must_use]
     pub const fn union(self, other: Self) -> Self {
         Self(self.0 | other.0)
     }
 
-    /// The known defects of a release. What they imply is on only if the release has it as well: where a switch needs another,
-    /// the real defect has more ways to come about.
+    /// Returns the known bugs of a version. An implied bug is enabled only if the version has it too: where one flag
+    /// depends on another, the real bug has other triggers as well.
     pub fn of_release(system: System, release: Release) -> Self {
         let has = |defect: &Defect| {
             let Facts { system: whose, since, fixed_in, .. } = defect.facts();
             *whose == system && since.is_none_or(|since| release.has(since)) && !release.has(fixed_in)
         };
-        // The switch has threads preempted at the one instruction that matters. Real ones hardly ever are: none in 9,731 expiries.
+        // This flag preempts threads at the one instruction that matters, which is very rare in practice: it never
+        // happened in 9,731 session expirations.
         let rare = |defect: &Defect| *defect == Defect::HungEventThread;
         let all = Defect::ALL.iter().filter(|defect| has(defect) && !rare(defect));
         Self(all.fold(0, |bits, defect| bits | 1 << *defect as u8))
     }
 
-    /// The defects that are on.
+    /// Iterates over the enabled bugs.
     pub fn iter(self) -> impl Iterator<Item = Defect> {
         Defect::ALL.iter().copied().filter(move |defect| self.has(*defect))
     }
@@ -161,14 +167,14 @@ fn ids_and_words_are_unique() {
     for defect in Defect::ALL {
         assert!(seen.insert(defect.facts().id), "{defect}: {}", defect.facts().id);
         assert!(seen.insert(defect.word()), "{defect}");
-        // That a client does not know the time of its session's end breaks no promise: it costs availability.
+        // A client that never notices its session has expired violates no invariant; it only costs availability.
         let breaks_none = *defect == Defect::ClientNeverGivesUp;
-        assert_eq!(defect.facts().laws.is_empty(), breaks_none, "{defect} breaks no law");
+        assert_eq!(defect.facts().laws.is_empty(), breaks_none, "{defect} violates no invariant");
     }
 }
 
 #[test]
-fn the_first_word_is_written_and_folded_as_ever() {
+fn the_low_word_keeps_its_serialization_and_fingerprint() {
     use crate::fingerprint::Fingerprint;
     let (first, last) = (Defects(1 << 63 | 5), Defects(1 << 64 | 5));
     assert_eq!(Fingerprint::of(&first), Fingerprint::of(&(1u64 << 63 | 5)));
@@ -178,7 +184,7 @@ fn the_first_word_is_written_and_folded_as_ever() {
 }
 
 #[test]
-fn a_switch_brings_what_it_implies() {
+fn enabling_a_bug_enables_the_bugs_it_implies() {
     let on = Defects::NONE.with(Defect::SoftFailureLateIsrWrite);
     assert!(on.has(Defect::UnfencedControllerWrites));
     assert_eq!(on.iter().count(), 2);

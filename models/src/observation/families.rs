@@ -1,7 +1,7 @@
-//! The table of observations says of each whose it is.
+//! The macro that declares observations and groups them into families.
 
-/// A flat enum of variants that are told in families, and `Family` with a variant for each of these. Every variant has a number
-/// of its own, by which it goes into fingerprints: see [`numbered!`](crate::numbered).
+/// Declares a flat enum whose variants are grouped into families, and a `Family` enum with one variant per family.
+/// Every variant has an explicit number for fingerprints: see [`numbered!`](crate::numbered).
 macro_rules! observations {
     (
         $(#[$attribute:meta])*
@@ -22,7 +22,7 @@ macro_rules! observations {
             )*)*}
         }
 
-        /// Whom an observation tells of.
+        /// The component that an observation is about.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub enum Family {$(
             $(#[$about_family])*
@@ -30,7 +30,7 @@ macro_rules! observations {
         )*}
 
         impl $name {
-            /// Whom it tells of.
+            /// Returns the component that the observation is about.
             pub const fn family(&self) -> Family {
                 match self {$(
                     $(Self::$variant { .. })|* => Family::$family,

@@ -1,8 +1,9 @@
-//! What an operator or a checker could see. Laws read these and nothing else, so that they can judge real hosts too.
+//! Events that an operator or a checker could see. Invariants read nothing else, so they can also be checked on real
+//! hosts.
 //!
-//! The fields follow section 0.1 of the catalogue of invariants. Every observation is stamped by the driver with the true
-//! time, the process and its incarnation ([`Observed`]). The enum is versioned: readers of recorded observations refuse
-//! another [`VERSION`].
+//! The fields follow section 0.1 of the catalogue of invariants. The driver stamps every observation with the true
+//! time, the process and its incarnation ([`Observed`]). The enum is versioned: readers of recorded observations reject
+//! any other [`VERSION`].
 
 mod families;
 mod parts;
@@ -28,64 +29,64 @@ pub use parts::{
     TruncateReason, ZkClientState, ZkRole,
 };
 
-/// Version of the observation vocabulary.
+/// Version of the observation format.
 pub const VERSION: u32 = 1;
 
-/// An observation with its stamp.
+/// An observation with its time and source.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Observed {
     /// True time.
     pub at: Instant,
-    /// Who was observed. Faults are observed at process 0.
+    /// The observed process. Faults are attributed to process 0.
     pub process: ProcessId,
-    /// Which life of it, from 1.
+    /// The process's incarnation, counted from 1.
     pub incarnation: u32,
-    /// What was seen.
+    /// The event.
     pub what: Observation,
 }
 
 observations! {
-    /// What was seen.
+    /// An observable event.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(tag = "kind", rename_all = "snake_case")]
     pub enum Observation;
 
-    /// Processes, the faults that hit them, and the phases of a run: by the engine, or whoever acts on real hosts.
+    /// Process lifecycle, faults and run phases, reported by the engine or by the fault injector on real hosts.
     Engine {
         /// The process started.
         Up = 0,
-        /// The process is gone.
+        /// The process terminated.
         Down {
-            /// Whether something that it had written is lost.
+            /// Whether written data was lost.
             lossy: bool,
-            /// Why.
+            /// The cause.
             cause: DownCause,
         } = 1,
-        /// The process stands still (SIGSTOP, GC).
+        /// The process was paused (SIGSTOP, GC).
         Pause = 2,
-        /// The process goes on.
+        /// The process resumed.
         Resume = 3,
-        /// A fault begins.
+        /// A fault began.
         FaultBegin {
-            /// Which.
+            /// The fault.
             fault: FaultId,
-            /// Its kind, for people and for grouping: `cut`, `loss`, `kill` ...
+            /// The fault type, for display and grouping: `cut`, `loss`, `kill` ...
             name: Arc<str>,
-            /// The whole of it in words.
+            /// A full description.
             text: Arc<str>,
-            /// What it touches.
+            /// The affected processes, hosts and links.
             scope: Box<FaultScope>,
         } = 4,
-        /// A fault is over.
+        /// A fault ended.
         FaultEnd {
-            /// Which.
+            /// The fault.
             fault: FaultId,
         } = 5,
-        /// The run has seen enough: applications write no more, and consumers read what there is. Observed at process 0.
+        /// The final read began: producers stop, and consumers read to the end. Attributed to process 0.
         LastRead = 80,
     }
 
-    /// ZooKeeper servers among themselves.
+    /// The ZooKeeper ensemble.
     ZkServer {
         /// A server's role changed. `Leading` and `Following` are reported when the server starts to serve (BROADCAST).
         ZkRole {
@@ -116,7 +117,7 @@ observations! {
         ZkEpochEntered {
             /// The epoch.
             epoch: u32,
-            /// The last committed transaction of the history that the epoch's leader gave it.
+            /// The last committed transaction in the history received from the epoch's leader.
             history: Zxid,
         } = 9,
         /// A leader proposes a transaction.
@@ -130,15 +131,15 @@ observations! {
         ZkAck {
             /// The newest proposal acknowledged, or NEWLEADER's zxid.
             zxid: Zxid,
-            /// The last transaction that it thereby vouches for, with all before.
+            /// The last transaction that the acknowledgement covers, along with all earlier ones.
             history: Zxid,
         } = 11,
-        /// A server got a message that its phase declares impossible, and gave up.
+        /// A server received a message that is illegal in its current phase and abandoned its role.
         ZkIllegalMessage {
             /// The message and the phase.
             what: Arc<str>,
         } = 12,
-        /// A server's log holds these transactions durably now: all up to `zxid`, with a running digest of them.
+        /// A server's log is now durable up to `zxid`.
         ZkLog {
             /// The last transaction.
             zxid: Zxid,
@@ -158,48 +159,48 @@ observations! {
             txn: Arc<Txn>,
             /// Digest of all transactions applied, in order, this one included.
             digest: u64,
-            /// Digest of the znodes afterwards (path, data, version, owner), if the tree stands there now.
+            /// Digest of the resulting znodes (path, data, version, owner), if the tree is now at this transaction.
             tree: Option<u64>,
         } = 15,
-        /// A server replaced its tree by a snapshot, or cut its log, during synchronisation.
+        /// A server replaced its tree with a snapshot, or truncated its log, during synchronisation.
         ZkReset {
             /// The last transaction that the tree holds now.
             zxid: Zxid,
             /// Digest of all transactions applied up to it.
             digest: u64,
         } = 16,
-        /// A server's log was cut after `zxid` on the order of the leader of `epoch`.
+        /// A server truncated its log after `zxid`, as ordered by the leader of `epoch`.
         ZkTruncate {
             /// The leader's epoch.
             epoch: u32,
-            /// The last transaction before the cut.
+            /// The last transaction before truncation.
             from: Zxid,
-            /// The last transaction that stays.
+            /// The last transaction retained.
             zxid: Zxid,
         } = 17,
-        /// A server holds these ephemeral nodes of a session after having applied its close: always none, unless it is broken.
+        /// A server applied a session's close. No ephemeral nodes of the session should remain.
         ZkSessionClosed {
             /// The session.
             session: SessionId,
             /// The transaction that closed it.
             zxid: Zxid,
-            /// Ephemeral nodes that it still owns on this server.
+            /// Number of ephemeral nodes that the session still owns on this server.
             left: u32,
         } = 18,
-        /// A leader lets a session expire: it proposes its close.
+        /// A leader expires a session by proposing its close.
         ZkSessionExpiring {
             /// The session.
             session: SessionId,
             /// Its timeout.
             timeout: Span,
-            /// How long ago, by the leader's clock, the leader last learned of a contact with its client, or was established.
+            /// Time on the leader's clock since it last learned of contact with the client, or since it became leader.
             silent: Span,
         } = 19,
     }
 
-    /// Who has a session with ZooKeeper, or reads it.
+    /// ZooKeeper clients and other readers of ZooKeeper.
     ZkClient {
-        /// A client's handle got an answer.
+        /// A client received a response.
         ZkReply {
             /// The session.
             session: SessionId,
@@ -213,29 +214,29 @@ observations! {
             /// The session, 0 if there is none yet.
             session: SessionId,
         } = 21,
-        /// An application that writes one new node after another learned what came of one.
+        /// An application that creates znodes in sequence got the result of a write.
         ZkWrite {
-            /// The node's number among those of the application; that of the last one if the application failed before it
-            /// came to write the next.
+            /// The znode's number in the application's sequence, or that of the previous one if the application failed
+            /// before writing the next.
             number: u64,
-            /// Since the operation was issued.
+            /// Time since the operation was issued.
             took: Span,
             /// The transaction; zero if no server answered.
             zxid: Zxid,
-            /// Why it failed. [`ZkError::ConnectionLoss`] leaves the outcome open.
+            /// The error, if any. [`ZkError::ConnectionLoss`] means the outcome is indeterminate.
             error: Option<ZkError>,
         } = 22,
-        /// A client read a znode, or that it is gone, as the transaction left it that touched it last. Of each znode newer versions
-        /// follow older ones; some may be missed.
+        /// A client read a znode, or its absence, as left by the last transaction that changed it. Versions of a znode
+        /// are reported in order, but some may be skipped.
         ZkRead {
-            /// That transaction, as far as it is known from the znode.
+            /// That transaction, as far as it can be reconstructed from the znode.
             txn: Arc<Txn>,
         } = 81,
     }
 
-    /// Controllers, and what brokers know and say of themselves and of the cluster.
+    /// Controllers, and brokers' views of themselves and the cluster.
     Controller {
-        /// `activeControllerId` was set to the own id, or ceased to be it: the gauge ActiveControllerCount of this broker.
+        /// The broker's ActiveControllerCount gauge changed: `activeControllerId` became, or ceased to be, its own id.
         ActiveController {
             /// The gauge.
             active: bool,
@@ -250,11 +251,11 @@ observations! {
             /// Its epoch.
             epoch: i32,
         } = 25,
-        /// A metric of a broker has a new value, as its JVM would show it over JMX; see [`Metric`].
+        /// A broker metric changed, as its JVM would report it over JMX; see [`Metric`].
         Metric {
-            /// Which.
+            /// The metric.
             metric: Metric,
-            /// A gauge's value; of a meter, timer or histogram the attribute `Count`.
+            /// The value of a gauge, or the `Count` attribute of a meter, timer or histogram.
             value: u64,
             /// The newest sample of a timer or histogram.
             took: Option<Span>,
@@ -263,16 +264,17 @@ observations! {
         ControllerLoaded {
             /// Its epoch.
             epoch: i32,
-            /// What it knows.
+            /// The partition states it loaded.
             states: Arc<[ServedState]>,
         } = 27,
-        /// The sum of ActiveControllerCount that a site's monitor shows has changed, or how much of it is known.
+        /// The sum of ActiveControllerCount seen by a site's metrics scraper changed, or the number of brokers it
+        /// reaches did.
         ControllersSeen {
-            /// The monitor's site.
+            /// The scraper's site.
             site: Arc<str>,
             /// The sum over the brokers that answered its last scrape.
             sum: u32,
-            /// How many they are.
+            /// Number of brokers that answered.
             reached: u32,
         } = 28,
         /// The failover is complete: the controller has read the cluster's state and acts.
@@ -280,7 +282,7 @@ observations! {
             /// Its epoch.
             epoch: i32,
         } = 29,
-        /// The controller acted: it finished an event that made it write or answer.
+        /// The controller finished an event that made it write or respond.
         ControllerActed {
             /// Its epoch.
             epoch: i32,
@@ -294,9 +296,9 @@ observations! {
             /// The transaction.
             zxid: Zxid,
         } = 31,
-        /// A broker took or refused a request of a controller.
+        /// A broker applied or rejected a controller request.
         ControlRequest {
-            /// Which.
+            /// The request type.
             request: ControlRequestKind,
             /// The sender.
             controller: BrokerId,
@@ -304,67 +306,68 @@ observations! {
             controller_epoch: i32,
             /// The largest controller epoch that the broker had seen before.
             known_controller_epoch: i32,
-            /// The broker epoch that the request names.
+            /// The broker epoch in the request.
             broker_epoch: i64,
-            /// The broker's own.
+            /// The broker's own epoch.
             known_broker_epoch: i64,
             /// Whether it was applied.
             applied: bool,
         } = 32,
-        /// A broker took an UpdateMetadata request: it serves these states to clients from now on, and those of other
-        /// partitions as before.
+        /// A broker applied an UpdateMetadata request and now serves these states to clients. Other partitions are
+        /// unchanged.
         MetadataServed {
-            /// The states that the request named.
+            /// The states in the request.
             states: Arc<[ServedState]>,
         } = 33,
-        /// A broker took an UpdateMetadata request that lists other brokers as alive than the one before.
+        /// A broker applied an UpdateMetadata request that changed the list of live brokers.
         AliveServed {
-            /// All that it lists, in order.
+            /// The live brokers, in order.
             brokers: Arc<[BrokerId]>,
         } = 34,
-        /// A broker is registered in ZooKeeper with this epoch, as it knows itself.
+        /// A broker considers itself registered in ZooKeeper with this epoch.
         Registered {
             /// The broker.
             broker: BrokerId,
             /// `czxid` of its node.
             broker_epoch: i64,
         } = 35,
-        /// A registration failed for good; the broker stays unregistered.
+        /// A registration attempt failed and will not be retried; the broker stays unregistered.
         RegistrationFailed {
             /// The broker.
             broker: BrokerId,
-            /// Why.
+            /// The reason.
             reason: Arc<str>,
         } = 36,
-        /// A broker was told to stop, and asks the controller to move what it leads (controlled shutdown).
+        /// A broker received SIGTERM and asks the controller to move its leaderships (controlled shutdown).
         ControlledShutdownBegin = 37,
         /// An attempt at controlled shutdown ended. After the last one the broker stops in any case.
         ControlledShutdownEnd {
-            /// Which attempt, from 1.
+            /// The attempt number, from 1.
             attempt: u32,
-            /// How many partitions it still leads; 0 is success. None if the controller was not found or gave no answer.
+            /// Number of partitions it still leads; 0 means success. `None` if the controller was not found or did not
+            /// respond.
             remaining: Option<u32>,
         } = 38,
     }
 
-    /// Controllers in KRaft mode: the metadata quorum, and what it commits.
+    /// KRaft controllers: the metadata quorum and the records it commits.
     Quorum {
-        /// A node of the quorum took another role, or starts with one.
+        /// A quorum node changed its role, or started in one.
         QuorumRole {
             /// The role.
             role: QuorumRole,
             /// Its epoch.
             epoch: i32,
-            /// Who leads in it, as far as the node knows.
+            /// The epoch's leader, if the node knows it.
             leader: Option<BrokerId>,
-            /// Where its log ends.
+            /// Its log end offset.
             end: u64,
         } = 87,
-        /// A voter gave its vote, perhaps to itself.
+        /// A voter cast its vote, possibly for itself.
         QuorumVote {
             /// The epoch.
             epoch: i32,
-            /// To whom.
+            /// The candidate it voted for.
             candidate: BrokerId,
         } = 88,
         /// A voter appended records to its log.
@@ -373,58 +376,58 @@ observations! {
             base_offset: u64,
             /// Epoch of the leader that first appended them.
             epoch: i32,
-            /// How many.
+            /// Number of records.
             records: u32,
             /// Digest of the log up to the last one.
             digest: u64,
         } = 89,
-        /// A voter cut its log, since its leader's has parted from it.
+        /// A voter truncated its log because it diverged from the leader's.
         QuorumTruncate {
-            /// Its end before.
+            /// Log end offset before.
             from: u64,
-            /// Its end after.
+            /// Log end offset after.
             to: u64,
             /// The high watermark that it knew.
             high_watermark: u64,
         } = 90,
-        /// A voter's high watermark rose.
+        /// A voter's high watermark advanced.
         QuorumHighWatermark {
             /// The new value.
             value: u64,
-            /// The epoch that it acts in.
+            /// The voter's current epoch.
             epoch: i32,
             /// Whether it leads.
             leads: bool,
         } = 91,
-        /// A controller starts on an empty disk, which has taken the place of its old one.
+        /// A controller started on an empty replacement disk.
         QuorumDiskReplaced {
-            /// Whether it has a vote nevertheless.
+            /// Whether it is still a voter.
             votes: bool,
         } = 93,
-        /// A controller or a broker has taken a snapshot of the quorum's leader in place of its metadata log.
+        /// A controller or broker replaced its metadata log with a snapshot from the quorum leader.
         MetadataSnapshotLoaded {
-            /// Where that log ended.
+            /// End offset of the replaced log.
             from: u64,
-            /// Where the snapshot ends, and the log goes on.
+            /// End offset of the snapshot, where the log continues.
             end: u64,
-            /// The epoch of the last record before.
+            /// Epoch of the last record in the snapshot.
             epoch: i32,
-            /// Digest of all records before.
+            /// Digest of all records covered by the snapshot.
             digest: u64,
         } = 95,
-        /// What an operator's change of the voters has come to, as its leader told.
+        /// An operator's voter change finished, as reported by the leader.
         QuorumVoterChange {
             /// The change.
             change: VoterChange,
-            /// What has become of it.
+            /// The outcome.
             end: VoterChangeEnd,
         } = 94,
-        /// What an operator's upgrade of kraft.version has come to, as the quorum's leader told.
+        /// An operator's upgrade of kraft.version finished, as reported by the quorum leader.
         KraftVersionUpgrade {
-            /// What has become of it.
+            /// The outcome.
             end: VoterChangeEnd,
         } = 96,
-        /// A controller heard that these records are committed.
+        /// A controller learned that these records are committed.
         MetadataCommitted {
             /// Offset of the first one.
             base_offset: u64,
@@ -437,33 +440,33 @@ observations! {
 
     /// Log directories.
     Disk {
-        /// A broker that was not stopped cleanly reads what it had not flushed of a log directory, and rebuilds the indexes. It is
-        /// not registered meanwhile.
+        /// After an unclean shutdown, a broker began to read the unflushed segments of a log directory and rebuild
+        /// their indexes. It is not registered during recovery.
         LogRecoveryBegin {
             /// Position in `log.dirs`.
             dir: u32,
-            /// How many logs have something to be read.
+            /// Number of logs that need recovery.
             logs: u32,
-            /// How much is read.
+            /// Bytes to read.
             bytes: u64,
         } = 39,
         /// The recovery of a log directory is complete.
         LogRecoveryEnd {
             /// Position in `log.dirs`.
             dir: u32,
-            /// How much was read.
+            /// Bytes read.
             bytes: u64,
         } = 40,
         /// A log directory failed: its replicas are offline until the broker's next start.
         LogDirOffline {
             /// Position in `log.dirs`.
             dir: u32,
-            /// How many replicas were in it.
+            /// Number of replicas in the directory.
             partitions: u32,
-            /// What the disk said.
+            /// The disk error.
             error: DiskError,
         } = 41,
-        /// A broker that stops has flushed its logs and left the marker of a clean shutdown.
+        /// A stopping broker flushed its logs and wrote the clean shutdown marker.
         LogsClosed {
             /// Whether it worked.
             clean: bool,
@@ -472,7 +475,7 @@ observations! {
         } = 42,
     }
 
-    /// Replicas of partitions: their logs, their high watermarks, who leads and who is in sync.
+    /// Partition replicas: logs, high watermarks, leadership and the ISR.
     Replica {
         /// A replica appended records.
         Append {
@@ -484,12 +487,12 @@ observations! {
             leader_epoch: i32,
             /// The records.
             values: Arc<[ValueId]>,
-            /// The idempotent producer's mark of the batch.
+            /// Producer metadata of the batch, if the producer is idempotent.
             producer: Option<ProducerMark>,
-            /// As what.
+            /// The replica's role.
             role: ReplicaRole,
         } = 43,
-        /// A replica cut its log: `to` is its new LEO.
+        /// A replica truncated its log; `to` is its new LEO.
         Truncate {
             /// The partition.
             partition: TopicPartition,
@@ -499,14 +502,14 @@ observations! {
             to: u64,
             /// The replica's high watermark before.
             high_watermark: u64,
-            /// The leader epoch it acts in.
+            /// The replica's current leader epoch.
             leader_epoch: i32,
-            /// As what.
+            /// The replica's role.
             role: ReplicaRole,
-            /// Why.
+            /// The reason.
             reason: TruncateReason,
         } = 44,
-        /// A replica's log as it is after a start: offsets from `log_start` to `leo`.
+        /// A replica loaded its log at startup, with offsets from `log_start` to `leo`.
         LogLoaded {
             /// The partition.
             partition: TopicPartition,
@@ -517,7 +520,7 @@ observations! {
             /// The high watermark it starts with.
             high_watermark: u64,
         } = 45,
-        /// A replica's log begins later: retention deleted what lay before.
+        /// A replica's log start offset advanced because retention deleted records.
         LogStart {
             /// The partition.
             partition: TopicPartition,
@@ -530,9 +533,9 @@ observations! {
             partition: TopicPartition,
             /// The new value.
             value: u64,
-            /// The leader epoch it acts in.
+            /// The replica's current leader epoch.
             leader_epoch: i32,
-            /// As what.
+            /// The replica's role.
             role: ReplicaRole,
         } = 47,
         /// A replica became leader.
@@ -564,55 +567,56 @@ observations! {
             /// The partition epoch.
             partition_epoch: i32,
         } = 50,
-        /// A leader asks for a follower to be taken into the ISR, because of the fetch at hand.
+        /// A leader proposed adding a follower to the ISR, triggered by the current fetch.
         IsrJoin {
             /// The partition.
             partition: TopicPartition,
             /// The leader's epoch.
             leader_epoch: i32,
-            /// Who is to join.
+            /// The follower to add.
             follower: BrokerId,
-            /// Where it fetches from: its LEO.
+            /// The follower's fetch offset, which is its LEO.
             fetch_offset: u64,
         } = 51,
-        /// A leader begins to ask the controller for another ISR, and goes on until it is answered or leads no more.
+        /// A leader requested an ISR change from the controller. It retries until it gets a response or loses
+        /// leadership.
         IsrChange {
             /// The partition.
             partition: TopicPartition,
             /// The leader's epoch.
             leader_epoch: i32,
-            /// The ISR that it asks for.
+            /// The requested ISR.
             isr: Arc<[BrokerId]>,
         } = 52,
-        /// A leader's change of the ISR is over.
+        /// A leader's ISR change finished.
         IsrChangeEnd {
             /// The partition.
             partition: TopicPartition,
             /// The leader's epoch.
             leader_epoch: i32,
-            /// The ISR that the leader takes for stored from now on.
+            /// The ISR that the leader now considers committed.
             isr: Arc<[BrokerId]>,
-            /// The version of the state znode if the leader was told "success".
+            /// The version of the state znode, if the change succeeded.
             stored: Option<i32>,
         } = 53,
-        /// A leader answered a client's question for the end of its log (ListOffsets, latest).
+        /// A leader answered a client's ListOffsets request for the latest offset.
         EndOffsetAnswer {
             /// The partition.
             partition: TopicPartition,
             /// The leader's epoch.
             leader_epoch: i32,
-            /// The end that it named.
+            /// The offset returned.
             offset: u64,
         } = 54,
-        /// A leader acknowledged a batch (or is about to, when the response travels).
+        /// A leader acknowledged a batch. The response may still be in flight.
         Acknowledge {
             /// The partition.
             partition: TopicPartition,
             /// Offset of the first record.
             base_offset: u64,
-            /// How many records.
+            /// Number of records.
             records: u32,
-            /// What the producer asked for.
+            /// The producer's `acks` setting.
             acks: Acks,
             /// The leader's high watermark.
             high_watermark: u64,
@@ -625,7 +629,7 @@ observations! {
 
     /// Consumer groups: their coordinators and members.
     Group {
-        /// A broker coordinates the groups of an offsets partition from now on: it has read the partition's log.
+        /// A broker finished loading an offsets partition and now coordinates its groups.
         CoordinatorLoaded {
             /// The partition of `__consumer_offsets`.
             partition: TopicPartition,
@@ -636,7 +640,7 @@ observations! {
             /// Committed offsets found.
             offsets: u32,
         } = 56,
-        /// A broker coordinates the groups of an offsets partition no longer.
+        /// A broker stopped coordinating the groups of an offsets partition.
         CoordinatorUnloaded {
             /// The partition of `__consumer_offsets`.
             partition: TopicPartition,
@@ -653,38 +657,38 @@ observations! {
             state: GroupState,
             /// The generation.
             generation: i32,
-            /// Its members.
+            /// Number of members.
             members: u32,
         } = 58,
-        /// A coordinator stored and handed out who reads what.
+        /// A coordinator stored and distributed a group's assignment.
         GroupAssigned {
             /// The group.
             group: Group,
             /// The generation.
             generation: i32,
-            /// Who reads what.
+            /// The partitions assigned to each member.
             assignment: Arc<[(MemberId, Arc<[TopicPartition]>)]>,
         } = 59,
         /// A coordinator removed a member.
         MemberRemoved {
             /// The group.
             group: Group,
-            /// Who.
+            /// The removed member.
             member: MemberId,
-            /// Why.
+            /// The reason.
             reason: RemovalReason,
             /// The monotonic clock of the coordinator's host.
             clock: Instant,
         } = 60,
-        /// A coordinator took a heartbeat or a commit for one of a present member.
+        /// A coordinator accepted a heartbeat or offset commit from a current member.
         MemberHeard {
             /// The group.
             group: Group,
-            /// Whose.
+            /// The member.
             member: MemberId,
-            /// Of which generation.
+            /// The member's generation.
             generation: i32,
-            /// The monotonic clock of the coordinator's host: the one that measures silence.
+            /// The monotonic clock of the coordinator's host, which measures the session timeout.
             clock: Instant,
         } = 61,
         /// A coordinator acknowledged a commit.
@@ -693,18 +697,18 @@ observations! {
             partition: TopicPartition,
             /// The leader epoch that the coordinator has loaded.
             leader_epoch: i32,
-            /// Where its first record stands.
+            /// Offset of the commit's first record.
             base_offset: u64,
             /// The group.
             group: Group,
-            /// Who committed.
+            /// The committing member.
             member: MemberId,
-            /// Of which generation.
+            /// The member's generation.
             generation: i32,
-            /// The positions.
+            /// The committed offsets.
             offsets: Arc<[(TopicPartition, u64)]>,
         } = 62,
-        /// A coordinator told a member the group's positions.
+        /// A coordinator returned a group's committed offsets to a member.
         OffsetsServed {
             /// The partition of `__consumer_offsets`.
             partition: TopicPartition,
@@ -712,17 +716,17 @@ observations! {
             leader_epoch: i32,
             /// The group.
             group: Group,
-            /// The positions, `None` where it knows of none.
+            /// The committed offsets; `None` for partitions without one.
             offsets: Arc<[(TopicPartition, Option<u64>)]>,
         } = 63,
-        /// A consumer is to read these topics as a member of a group.
+        /// A consumer subscribed to these topics as a member of a group.
         Subscribe {
             /// The group.
             group: Group,
             /// The topics.
             topics: Arc<[Topic]>,
         } = 69,
-        /// A member was given its share.
+        /// A member received its assignment.
         Assigned {
             /// The group.
             group: Group,
@@ -730,59 +734,59 @@ observations! {
             member: MemberId,
             /// The generation.
             generation: i32,
-            /// All that it is to read.
+            /// The assigned partitions.
             partitions: Arc<[TopicPartition]>,
         } = 70,
-        /// A member gave its share up.
+        /// A member gave up its assignment.
         Revoked {
             /// The group.
             group: Group,
             /// The generation that it was a member of.
             generation: i32,
-            /// What it had.
+            /// The revoked partitions.
             partitions: Arc<[TopicPartition]>,
-            /// Whether others may have it already (`onPartitionsLost`).
+            /// Whether other members may already own them (`onPartitionsLost`).
             lost: bool,
         } = 71,
-        /// A member asked its coordinator to keep its positions, or a mirror to keep those of a group.
+        /// A member, or MirrorMaker on behalf of a group, sent an offset commit.
         Commit {
             /// The group.
             group: Group,
             /// The generation.
             generation: i32,
-            /// The positions.
+            /// The offsets to commit.
             offsets: Arc<[(TopicPartition, u64)]>,
         } = 72,
-        /// A member was told that its positions are kept.
+        /// A member's offset commit succeeded.
         CommitOk {
             /// The group.
             group: Group,
             /// The generation.
             generation: i32,
-            /// The positions.
+            /// The committed offsets.
             offsets: Arc<[(TopicPartition, u64)]>,
         } = 73,
-        /// A member was told that its positions are not kept, or not told at all.
+        /// A member's offset commit failed or got no response.
         CommitFailed {
             /// The group.
             group: Group,
             /// The generation.
             generation: i32,
-            /// Why.
+            /// The error.
             error: ErrorCode,
         } = 74,
-        /// A member was told the group's positions.
+        /// A member fetched its group's committed offsets.
         FetchCommitted {
             /// The group.
             group: Group,
             /// The generation.
             generation: i32,
-            /// The positions, `None` where there is none.
+            /// The committed offsets; `None` for partitions without one.
             offsets: Arc<[(TopicPartition, Option<u64>)]>,
         } = 75,
     }
 
-    /// Producers, and consumers outside of what makes them members of a group.
+    /// Producers and consumers, apart from group membership.
     Client {
         /// An application handed a record to its producer.
         Send {
@@ -790,11 +794,11 @@ observations! {
             partition: TopicPartition,
             /// The record.
             value: ValueId,
-            /// What it wants to hear of.
+            /// The producer's `acks` setting.
             acks: Acks,
             /// Whether the producer is idempotent.
             idempotent: bool,
-            /// Most requests under way on a connection.
+            /// Maximum in-flight requests per connection.
             max_in_flight: u32,
         } = 64,
         /// The producer reported success.
@@ -803,11 +807,11 @@ observations! {
             partition: TopicPartition,
             /// The record.
             value: ValueId,
-            /// Its offset, if the answer told it.
+            /// Its offset, if the response included one.
             offset: Option<u64>,
-            /// What it was sent with.
+            /// The producer's `acks` setting.
             acks: Acks,
-            /// Since [`Observation::Send`].
+            /// Time since [`Observation::Send`].
             latency: Span,
         } = 65,
         /// The producer reported a failure that proves that the record was not appended.
@@ -838,7 +842,7 @@ observations! {
             /// Whether it failed after `max.block.ms`.
             timed_out: bool,
         } = 111,
-        /// A consumer was told to read these partitions. Where it begins is told by [`Observation::FirstPosition`].
+        /// A consumer was assigned these partitions. [`Observation::FirstPosition`] reports where it starts.
         Assign {
             /// The partitions.
             partitions: Arc<[TopicPartition]>,
@@ -851,75 +855,76 @@ observations! {
             base_offset: u64,
             /// The records, at consecutive offsets.
             values: Arc<[ValueId]>,
-            /// Who served them.
+            /// The broker that served them.
             replica: BrokerId,
         } = 76,
-        /// A consumer was told a partition's end by its leader.
+        /// A consumer received a partition's end offset from its leader.
         EndOffset {
             /// The partition.
             partition: TopicPartition,
-            /// The end: a consumer can read below it.
+            /// The end offset; consumers can read the records below it.
             offset: u64,
         } = 77,
-        /// A consumer without a position got one by `auto.offset.reset`: what lies before is not for it.
+        /// A consumer without a position got one from `auto.offset.reset`. It is not expected to read earlier records.
         FirstPosition {
             /// The partition.
             partition: TopicPartition,
-            /// Where it begins.
+            /// The starting offset.
             offset: u64,
         } = 78,
         /// A consumer's position became invalid and was reset.
         PositionReset {
             /// The partition.
             partition: TopicPartition,
-            /// Where it was.
+            /// The old position.
             from: u64,
-            /// Where it goes on.
+            /// The new position.
             to: u64,
         } = 79,
     }
 
-    /// Workers that copy topics from one cluster to another, outside of what their clients tell.
+    /// MirrorMaker 2 workers, apart from the events of their embedded clients.
     Mirror {
-        /// A task begins to copy a partition of the source.
+        /// A task started mirroring a source partition.
         MirrorBegins {
-            /// The partition, as the source calls it.
+            /// The source partition.
             partition: TopicPartition,
-            /// The last record that is known to be at the target: the task goes on behind it. `None` if nothing is known.
+            /// Offset of the last record known to be on the target, after which the task resumes; `None` if no offset
+            /// is stored.
             stored: Option<u64>,
         } = 82,
-        /// The tasks that a worker runs, or holds back as the leader of its group, have changed.
+        /// The tasks that a worker runs, or withholds as group leader, changed.
         MirrorTasks {
-            /// How many it runs.
+            /// Number of tasks it runs.
             tasks: u16,
-            /// How many the flow has.
+            /// Total number of tasks in the flow.
             of: u16,
-            /// For how long it keeps tasks for a worker that has gone.
+            /// The delay for which it withholds the tasks of a departed worker.
             held_back: Option<Span>,
         } = 83,
-        /// A group's position was translated.
+        /// A group's committed offset was translated.
         MirrorCheckpoint {
             /// The group.
             group: Group,
-            /// The partition, as the source calls it.
+            /// The source partition.
             partition: TopicPartition,
-            /// The next record that the group reads at the source.
+            /// The group's committed offset on the source.
             upstream: u64,
-            /// Where it would go on at the target.
+            /// The translated offset on the target.
             downstream: u64,
         } = 85,
-        /// A group's positions at the target were to be moved to where it stands at the source.
+        /// MirrorMaker tried to sync a group's translated offsets to the target.
         MirrorGroupSynced {
             /// The group.
             group: Group,
-            /// Whether its coordinator refused, since it has members.
+            /// Whether the coordinator rejected the commit because the group has active members.
             refused: bool,
         } = 86,
-        /// A task has failed. Nobody starts it again before its worker does.
+        /// A task failed. It is not restarted until its worker restarts.
         MirrorTaskFailed {
-            /// Which.
+            /// The task number.
             task: u16,
-            /// What the target said.
+            /// The error from the target.
             error: ErrorCode,
         } = 84,
     }

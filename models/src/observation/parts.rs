@@ -1,4 +1,4 @@
-//! What observations are made of.
+//! Types used in the fields of observations.
 
 use std::sync::Arc;
 
@@ -17,12 +17,12 @@ pub struct ServedState {
     pub leader_epoch: i32,
     /// The ISR.
     pub isr: Arc<[BrokerId]>,
-    /// The version of the state znode that said so.
+    /// The version of the state znode that this state came from.
     pub partition_epoch: i32,
 }
 
 crate::numbered! {
-    /// Why a process is gone.
+    /// The reason a process terminated.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(rename_all = "snake_case")]
     pub enum DownCause {
@@ -30,14 +30,14 @@ crate::numbered! {
         Killed = 0,
         /// Its host lost power.
         HostCrash = 1,
-        /// It ended itself.
+        /// It exited.
         Exited(Arc<str>) = 2,
-        /// `kill -9`, and all that it had on disk is gone.
+        /// `kill -9`, with loss of all its data on disk.
         DiskLost = 3,
     }
 }
 
-/// What a fault touches.
+/// The processes, hosts and links affected by a fault.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct FaultScope {
     /// Processes that are killed, paused or slowed.
@@ -56,9 +56,9 @@ pub struct FaultScope {
 pub enum ZkRole {
     /// Electing.
     Looking = 0,
-    /// Elected itself; no quorum has promised it an epoch.
+    /// Won the election; no quorum has accepted its epoch yet.
     Electing = 1,
-    /// Leads and synchronises its learners: a quorum has promised its epoch, none has acknowledged its history.
+    /// Synchronises its learners: a quorum has accepted its epoch, but not yet acknowledged its history.
     Synchronizing = 2,
     /// Leads and serves.
     Leading = 3,
@@ -74,13 +74,13 @@ pub enum QuorumRole {
     Unattached = 0,
     /// It follows a leader.
     Follower = 1,
-    /// It asks whether others would vote for it.
+    /// It runs a pre-vote.
     Prospective = 2,
     /// It asks for votes.
     Candidate = 3,
     /// It leads.
     Leader = 4,
-    /// It has led, and will not again in this epoch.
+    /// It has stepped down and will not lead again in this epoch.
     Resigned = 5,
 }
 
@@ -92,7 +92,7 @@ pub enum ZkClientState {
     Connected = 0,
     /// The connection was lost; the session may live on.
     Disconnected = 1,
-    /// A server said that the session has expired.
+    /// A server reported that the session has expired.
     Expired = 2,
 }
 
@@ -114,7 +114,7 @@ pub enum ControlRequestKind {
 pub enum ReplicaRole {
     /// It believes that it leads.
     Leader = 0,
-    /// It follows, or has not been told.
+    /// It is a follower, or has not been given a role yet.
     Follower = 1,
 }
 
@@ -128,37 +128,37 @@ pub enum GroupState {
     PreparingRebalance = 1,
     /// Waits for the leader's assignment.
     CompletingRebalance = 2,
-    /// Members read.
+    /// Members have their assignments.
     Stable = 3,
 }
 
-/// Why a member is no longer in its group.
+/// The reason a member was removed from its group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RemovalReason {
-    /// Silent for `session.timeout.ms`.
+    /// Sent no heartbeat for `session.timeout.ms`.
     SessionTimeout = 0,
     /// Did not join in time.
     NotRejoined = 1,
-    /// Joined, and did not ask for its share in time.
+    /// Joined, but did not send SyncGroup in time.
     NotSynced = 2,
-    /// It said so.
+    /// Sent LeaveGroup.
     Left = 3,
 }
 
-/// Why a replica cut its log.
+/// The reason a replica truncated its log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum TruncateReason {
     /// The leader reported a diverging epoch (KIP-595 rules).
     DivergingEpoch = 0,
-    /// An answer to OffsetsForLeaderEpoch (KIP-101, KIP-279).
+    /// An OffsetsForLeaderEpoch response (KIP-101, KIP-279).
     EpochQuery = 1,
-    /// To the own high watermark (before KIP-101, or without epochs).
+    /// Truncation to the replica's own high watermark (before KIP-101, or without epochs).
     HighWatermark = 2,
     /// The fetch offset was beyond the leader's end.
     OutOfRange = 3,
-    /// Below the leader's log start: everything goes.
+    /// The fetch offset was below the leader's log start offset, so the whole log was discarded.
     Full = 4,
     /// The log ended early at start-up: an unflushed tail was lost.
     Recovery = 5,

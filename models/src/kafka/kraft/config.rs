@@ -1,43 +1,45 @@
-//! The options of `server.properties` that only KRaft mode has.
+//! The KRaft-only properties of `server.properties`.
 
 use crate::options::options;
 use crate::time::Span;
 
 options! {
-    /// The options of the metadata quorum, of controllers and of brokers that have registered with them, with the defaults of `QuorumConfig`
-    /// and `KRaftConfigs`.
+    /// Properties of the metadata quorum, its controllers and their registered brokers, with the defaults of
+    /// `QuorumConfig` and `KRaftConfigs`.
     pub struct QuorumConfig {
-        /// The least time that a voter waits before it stands for election, and that it gives an election; each time up to twice as long.
+        /// Minimum time a voter waits before starting an election, and minimum duration of an election. Each timeout is
+        /// randomised up to twice this value.
         election_timeout_ms: u32 = 1_000, "controller.quorum.election.timeout.ms" in 1..=1_800_000;
-        /// How long a follower waits for an answer of the leader. A leader resigns that hears of no majority for half as long again.
+        /// Time a follower waits for a fetch response from the leader. A leader resigns if it does not hear from a
+        /// majority for 1.5 times this value.
         fetch_timeout_ms: u32 = 2_000, "controller.quorum.fetch.timeout.ms" in 1..=1_800_000;
-        /// The longest pause after a lost election.
+        /// Maximum backoff after a lost election.
         election_backoff_max_ms: u32 = 1_000, "controller.quorum.election.backoff.max.ms" in 0..=1_800_000;
-        /// How long a request among the nodes of the quorum waits for its answer.
+        /// Timeout of requests between quorum nodes.
         request_timeout_ms: u32 = 2_000, "controller.quorum.request.timeout.ms" in 1..=1_800_000;
-        /// Pause before a request is sent again.
+        /// Backoff before a request is retried.
         retry_backoff_ms: u32 = 20, "controller.quorum.retry.backoff.ms" in 0..=1_800_000;
-        /// How long the leader waits for more records before it writes.
+        /// Time the leader waits for more records before it appends a batch.
         append_linger_ms: u32 = 25, "controller.quorum.append.linger.ms" in 0..=1_800_000;
-        /// Whether a controller without a vote asks for one by itself.
+        /// Whether a controller that is not a voter asks to be added automatically.
         auto_join_enable: bool = false, "controller.quorum.auto.join.enable";
-        /// How often the controller writes a record if there is nothing else to write; 0 for never.
+        /// Interval at which an idle controller writes a no-op record; 0 disables it.
         max_idle_interval_ms: u32 = 500, "metadata.max.idle.interval.ms" in 0..=1_800_000;
-        /// So many bytes of committed records are followed by a snapshot.
+        /// Bytes of committed records that trigger a snapshot.
         snapshot_bytes: u64 = 20 * 1_024 * 1_024, "metadata.log.max.record.bytes.between.snapshots" in 1..=u64::MAX;
-        /// So much time is followed by one; 0 for no such rule.
+        /// Maximum time between snapshots; 0 disables time-based snapshots.
         snapshot_interval_ms: u64 = 3_600_000, "metadata.log.max.snapshot.interval.ms";
-        /// So many bytes of log and snapshots are kept, and at least one snapshot; all of them if it is negative.
+        /// Bytes of log and snapshots to retain; negative means unlimited. At least one snapshot is always kept.
         retention_bytes: i64 = 100 * 1_024 * 1_024, "metadata.max.retention.bytes";
-        /// How old the oldest snapshot gets before the next one takes its place; for ever if it is negative.
+        /// Age at which the oldest snapshot is replaced by the next one; negative means unlimited.
         retention_ms: i64 = 604_800_000, "metadata.max.retention.ms";
-        /// How often a broker tells the controller that it lives.
+        /// Interval between broker heartbeats to the controller.
         heartbeat_interval_ms: u32 = 2_000, "broker.heartbeat.interval.ms" in 1..=1_800_000;
-        /// How long the controller waits for that before it fences the broker.
+        /// Time without a heartbeat after which the controller fences a broker.
         session_timeout_ms: u32 = 9_000, "broker.session.timeout.ms" in 1..=1_800_000;
-        /// How long a broker tries to report a failed log directory before it shuts down. Kafka has it since 3.8.
+        /// Time a broker tries to report a failed log directory before it shuts down. Added in Kafka 3.8.
         log_dir_failure_timeout_ms: u64 = 30_000, "log.dir.failure.timeout.ms" in 1..=9_223_372_036_854_775_807u64;
-        /// How long a starting broker tries to register before it gives up.
+        /// Time a starting broker tries to register before it gives up.
         initial_registration_timeout_ms: u32 = 60_000, "initial.broker.registration.timeout.ms" in 1..=1_800_000;
     }
 }
@@ -58,23 +60,23 @@ impl QuorumConfig {
         long_ms(self.log_dir_failure_timeout_ms)
     }
 
-    /// `metadata.log.max.snapshot.interval.ms`, unless there is no such rule.
+    /// `metadata.log.max.snapshot.interval.ms`, or `None` if disabled.
     pub(super) fn snapshot_interval(&self) -> Option<Span> {
         Some(long_ms(self.snapshot_interval_ms)).filter(|interval| *interval > Span::ZERO)
     }
 
-    /// `metadata.max.retention.ms`, unless there is no such rule.
+    /// `metadata.max.retention.ms`, or `None` if unlimited.
     pub(super) fn retention(&self) -> Option<Span> {
         u64::try_from(self.retention_ms).ok().map(long_ms)
     }
 }
 
-/// A span of an option's milliseconds.
+/// Converts a property in milliseconds to a span.
 pub(crate) fn ms(ms: u32) -> Span {
     Span::from_ms(ms.into())
 }
 
-/// The same of an option that may be any number.
+/// Like `ms`, for a 64-bit property; saturates on overflow.
 fn long_ms(ms: u64) -> Span {
     Span::from_ms(1) * ms
 }

@@ -9,7 +9,7 @@ use crate::kafka::kraft::records::Record;
 use crate::kafka::protocol::{ErrorCode, Origin, Response};
 
 impl QuorumController {
-    /// `ClusterControlManager.registerBroker`. While a broker's earlier life has a session, a new one is refused.
+    /// `ClusterControlManager.registerBroker`. Rejects a new incarnation while the previous one has a live session.
     pub(super) fn register(&mut self, io: &mut Io<'_, '_>, origin: Origin, request: BrokerRegistration) {
         let Some(active) = &mut self.active else { return };
         let BrokerRegistration { broker, incarnation, clean_since } = request;
@@ -25,7 +25,8 @@ impl QuorumController {
             None => (io.raft.next_offset() as i64, true, false),
         };
         active.heartbeats.register(broker, fenced, is_new);
-        // Who cannot prove that it stopped cleanly may have lost records (KIP-966). Of the others nobody may have noticed yet that they had gone.
+        // A broker that cannot prove a clean shutdown may have lost records (KIP-966). Even after a clean one, the
+        // controller may not have noticed yet that the broker was gone.
         let is_unclean = known.is_none_or(|known| clean_since != Some(known.broker_epoch));
         if is_new && is_unclean && self.rules.eligible_replicas {
             records.extend(self.after_unclean_stop(broker));
@@ -49,7 +50,7 @@ impl QuorumController {
         self.write(io, offline, None);
         let Some(active) = &self.active else { return };
         let broker_epoch = known.broker_epoch;
-        // It suffices to know what was there when it registered (KAFKA-13959).
+        // The broker only needs to have read up to its own registration (KAFKA-13959).
         let registered = if self.defects.has(Defect::UnfenceNeedsLogEnd) {
             self.committed_to.saturating_sub(1)
         } else {
@@ -87,8 +88,9 @@ impl QuorumController {
         self.schedule_fencing(io.ctx);
     }
 
-    /// `maybeFenceOneStaleBroker`: one at a time, so that each change is made from what the one before has left. With
-    /// [`Defect::ConcurrentExpirations`] all of them at once (`fenceStaleBrokers`). Returns whether there was one.
+    /// `maybeFenceOneStaleBroker`: fences one broker at a time, so that each change builds on the previous one. With
+    /// [`Defect::ConcurrentExpirations`], fences all stale brokers at once (`fenceStaleBrokers`). Returns whether any
+    /// was fenced.
     pub(super) fn fence_one(&mut self, io: &mut Io<'_, '_>) -> bool {
         let mut records = Vec::new();
         while let Some(active) = &mut self.active
@@ -107,7 +109,7 @@ impl QuorumController {
         fenced
     }
 
-    /// `handleBrokerFenced`: its partitions first.
+    /// `handleBrokerFenced`: returns the partition changes followed by the fencing record.
     fn fencing(&self, broker: BrokerId, broker_epoch: i64) -> Vec<Record> {
         let mut records = self.without(broker);
         records.push(change(broker, broker_epoch, Some(true), false));
