@@ -1,4 +1,4 @@
-//! Clusters in one file: docker-compose and Strimzi.
+//! Tests for importing a cluster from one file: Docker Compose and Strimzi.
 
 use super::tests::about_files;
 use super::tests::descriptions;
@@ -154,25 +154,27 @@ spec: {{kafka: {{{named}image: 'strimzi/kafka:0.18.0-kafka-2.5.0', replicas: 1}}
 }
 
 #[test]
-fn what_has_no_broker_is_refused_with_the_cause() {
+fn files_without_a_broker_are_rejected_with_the_cause() {
     for (text, expected) in [
         (
             "services: {app: {image: nginx}}",
-            "cluster.yaml:1: no service is a broker: none has `KAFKA_PROCESS_ROLES` or `KAFKA_ZOOKEEPER_CONNECT`; there are app",
+            "cluster.yaml:1: no service is a broker: none has `KAFKA_PROCESS_ROLES` or `KAFKA_ZOOKEEPER_CONNECT`; the services are app",
         ),
         (
             "kind: Kafka\napiVersion: kafka.strimzi.io/v1beta2\nspec: {kafka: {replicas: 3}}",
-            "cluster.yaml:3: the resource has neither `spec.zookeeper` nor a `KafkaNodePool`: name the file with its node pools too",
+            "cluster.yaml:3: the resource has neither `spec.zookeeper` nor a `KafkaNodePool`: also pass the file with its node pools",
         ),
-        ("# nothing yet\n", "cluster.yaml:1: the file is empty, but for comments perhaps"),
+        ("# nothing yet\n", "cluster.yaml:1: the file is empty or contains only comments"),
         (
             "{{- if .Values.enabled }}\nkind: StatefulSet\n{{- end }}\n",
-            "cluster.yaml:1: a template of Helm is no YAML yet: name the chart's values, or what `helm template` prints",
+            "cluster.yaml:1: this is a Helm template, not YAML: pass the chart's values or the output of `helm \
+             template`",
         ),
         (
             "a: 1",
-            "cluster.yaml:1: expected a docker-compose file with `services`, a Kafka resource of Strimzi, Confluent or Event Streams, \
-             values of a Helm chart for Kafka, or a stateful set of Kubernetes; of a chart of your own name what `helm template` prints",
+            "cluster.yaml:1: expected a docker-compose file with `services`, a Kafka resource (Strimzi, \
+             Confluent or Event Streams), Helm values for a Kafka chart, or a Kubernetes StatefulSet; for a \
+             custom chart, pass the output of `helm template`",
         ),
     ] {
         let errors = descriptions(&[("cluster.yaml", text)], &|_| None, &Answers::default()).unwrap_err();
@@ -180,7 +182,7 @@ fn what_has_no_broker_is_refused_with_the_cause() {
     }
 }
 
-/// Files that lie beside a compose file.
+/// Returns the files next to the Compose file.
 fn beside(name: &str) -> Option<String> {
     let text = match name.trim_start_matches("./") {
         ".env" => "TAG=2.8.1\nZK=zoo\n",
@@ -195,7 +197,7 @@ fn beside(name: &str) -> Option<String> {
 #[test]
 fn a_compose_file_brings_in_the_files_that_it_names() {
     let table = [
-        // Variables of a file, below those of the service; `.env` fills in what the compose file leaves open.
+        // The service's variables override `env_file`; `.env` fills in the Compose file's placeholders.
         (
             "
 services:
@@ -207,7 +209,7 @@ services:
 ",
             ("1001@kafka | 1@zoo | 1", "2.8.1", 6, 2000),
         ),
-        // The official image takes `zoo.cfg` as it is; so do those that a command starts with a file.
+        // The official image uses `zoo.cfg` unchanged, as does a command that is given a file.
         (
             "
 services:
@@ -223,7 +225,7 @@ services:
 ",
             ("4@broker | 1@zoo | 1", "2.8.1", 5, 1000),
         ),
-        // What a service extends counts unless it says otherwise.
+        // A service inherits from the one it extends unless it overrides the setting.
         (
             "
 services:
@@ -245,7 +247,7 @@ services:
 }
 
 #[test]
-fn a_file_that_is_missing_and_servers_that_run_alone_are_said() {
+fn a_missing_file_and_standalone_servers_are_reported() {
     let imported = read(
         "
 services:
@@ -263,8 +265,8 @@ services:
             "assumed: cluster.yaml:7: `secrets.env` cannot be read; skipping its variables",
             "assumed: cluster.yaml:5: Kafka 3.3.2 with its known bugs",
             "assumed: cluster.yaml:3: ZooKeeper 3.6.3 with its known bugs",
-            "assumed: cluster.yaml:8: the 2 ZooKeeper servers form an ensemble; without `server.N` lines each runs alone, and \
-             splits the cluster",
+            "assumed: cluster.yaml:8: the 2 ZooKeeper servers form an ensemble; without `server.N` lines, each \
+             would really run standalone and split the cluster",
         ]
     );
 }
@@ -438,7 +440,7 @@ fn controllers_apart_from_brokers_may_name_the_brokers_listener() {
     assert_eq!(imported.cluster.kafka.quorum.as_ref().map(|quorum| quorum.controllers.len()), Some(1));
     let refused = descriptions(&[("cluster.yaml", &file("OUTSIDE://:9092"))], &|_| None, &Answers::default());
     let errors = refused.unwrap_err();
-    assert!(errors[0].message.starts_with("`inter.broker.listener.name`: `INSIDE` is none of"), "{errors:?}");
+    assert!(errors[0].message.starts_with("`inter.broker.listener.name`: `INSIDE` is not among"), "{errors:?}");
 }
 
 #[test]
@@ -457,7 +459,7 @@ fn debeziums_images_have_names_of_their_own_for_nodes() {
 }
 
 #[test]
-fn variables_go_before_a_file_that_kafkas_own_image_is_given() {
+fn variables_override_a_file_mounted_into_the_apache_image() {
     let beside =
         |name: &str| (name == "./conf/server.properties").then(|| "process.roles=broker\nlog.dirs=/tmp\n".to_owned());
     let file = "
@@ -499,7 +501,7 @@ spec:
 }
 
 #[test]
-fn node_pools_of_another_cluster_are_told() {
+fn node_pools_of_another_cluster_are_reported() {
     let kafka =
         "apiVersion: kafka.strimzi.io/v1\nkind: Kafka\nmetadata: {name: orders}\nspec: {kafka: {version: 4.0.0}}\n";
     let pool = "---\nkind: KafkaNodePool\nmetadata: {name: all, labels: {strimzi.io/cluster: order}}\nspec: {replicas: 3, roles: [broker, controller]}\n";
@@ -510,7 +512,7 @@ fn node_pools_of_another_cluster_are_told() {
 }
 
 #[test]
-fn pools_that_are_bound_to_zones_stand_there() {
+fn pools_bound_to_zones_are_placed_there() {
     let pool = |zone: &str| {
         let term =
             format!("{{matchExpressions: [{{key: topology.kubernetes.io/zone, operator: In, values: [{zone}]}}]}}");
@@ -536,7 +538,7 @@ fn a_command_makes_ids_of_the_names_of_pods() {
 }
 
 #[test]
-fn racks_that_look_alike_are_told() {
+fn racks_that_look_alike_are_reported() {
     let broker = |id: u8, rack: &str| {
         format!(
             "  k{id}: {{image: apache/kafka, environment: [KAFKA_ZOOKEEPER_CONNECT=z, KAFKA_BROKER_RACK={rack}]}}\n"

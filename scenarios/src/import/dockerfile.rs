@@ -1,23 +1,23 @@
-//! A Dockerfile: what an image is made of that holds a process's settings.
+//! Parses a Dockerfile to find the settings that are built into an image.
 
 use super::variables::{Variables, fill, unquoted};
 use crate::yaml::node::{self, Value};
 
-/// The last image that a Dockerfile makes.
+/// The final stage of a Dockerfile.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Dockerfile {
-    /// The image that it begins with.
+    /// The base image.
     pub(super) base: String,
-    /// `ENV` and `ARG`, in their order.
+    /// `ENV` and `ARG` values, in order.
     pub(super) variables: Vec<(String, String)>,
-    /// What is copied into it, and to where.
+    /// Source and destination of each `COPY` and `ADD`.
     pub(super) copied: Vec<(String, String)>,
     pub(super) entry: String,
     pub(super) command: String,
 }
 
 impl Dockerfile {
-    /// Reads a file. `arguments` go before its own `ARG`s.
+    /// Parses a Dockerfile. `arguments` override its `ARG` defaults.
     pub(super) fn read(text: &str, arguments: &Variables) -> Self {
         let mut stages: Vec<(String, Self)> = Vec::new();
         let mut last = Self::default();
@@ -28,7 +28,7 @@ impl Dockerfile {
                     let mut words = rest.split_whitespace().filter(|word| !word.starts_with("--"));
                     let base = fill(words.next().unwrap_or_default(), &known);
                     let name = words.nth(1).unwrap_or_default().to_owned();
-                    // A stage may begin with an earlier one; its variables go on.
+                    // A stage based on an earlier stage inherits its variables.
                     let earlier = stages.iter().rfind(|(stage, _)| *stage == base).map(|(_, stage)| stage.clone());
                     last = earlier.unwrap_or(Self { base, ..Self::default() });
                     stages.push((name, last.clone()));
@@ -58,7 +58,7 @@ impl Dockerfile {
         last
     }
 
-    /// Where a file of the image comes from, by its path there.
+    /// Returns the source of the file at `path` in the image.
     pub(super) fn origin(&self, path: &str) -> Option<String> {
         let name = |path: &str| path.rsplit('/').next().unwrap_or_default().to_owned();
         let is_it = |(from, to): &&(String, String)| name(from) == name(path) || name(to) == name(path);
@@ -66,7 +66,7 @@ impl Dockerfile {
     }
 }
 
-/// Instructions with what follows them; a `\` at the end of a line joins it to the next one.
+/// Returns each instruction with its arguments, joining lines that end in `\`.
 fn instructions(text: &str) -> Vec<(String, String)> {
     let (mut all, mut logical) = (Vec::new(), String::new());
     for line in text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#')) {
@@ -83,7 +83,7 @@ fn instructions(text: &str) -> Vec<(String, String)> {
     all
 }
 
-/// `A=1 B="two words"`, or `A two words`.
+/// Parses `A=1 B="two words"` or `A two words`.
 fn assignments(text: &str) -> Vec<(String, String)> {
     let first = text.split_whitespace().next().unwrap_or_default();
     if !first.contains('=') {
@@ -105,7 +105,7 @@ fn assignments(text: &str) -> Vec<(String, String)> {
     all
 }
 
-/// A list as JSON has it, or a line of a shell.
+/// Splits arguments in exec form (a JSON list) or shell form.
 fn words(text: &str) -> Vec<String> {
     let listed = || match &node::documents(text).ok()?.first()?.value {
         Value::List(items) => Some(items.iter().filter_map(|item| item.scalar().map(str::to_owned)).collect()),

@@ -1,19 +1,19 @@
-//! Which ZooKeeper servers the entries of `zookeeper.connect` mean.
+//! Resolves `zookeeper.connect` entries to ZooKeeper servers.
 //!
-//! Brokers and servers often call a machine by different names: an address here and a name there, a service that stands for all
-//! servers, `localhost`. What the files leave open is decided once for all brokers, and said.
+//! Broker and ZooKeeper files often refer to one machine differently: by address, by name, by a service that covers all
+//! servers, or as `localhost`. Ambiguities are resolved once for all brokers and reported.
 
 use super::address::{Endpoint, is_local, is_same};
 use super::brokers::BrokerFile;
 use super::zoo_cfg::{Server, ZooCfg};
 use super::{Findings, Place, UNKNOWN_SERVERS};
 
-/// The servers that each entry means, as positions among those of the ensemble.
+/// Maps each entry to the indices of its servers in the ensemble.
 #[derive(Debug, Default)]
 pub(super) struct Directory(Vec<(Endpoint, Vec<usize>)>);
 
 impl Directory {
-    /// Finds the servers, and lists in `zoo` those that no `server.N` does.
+    /// Resolves the entries. If `zoo` has no `server.N` lines, adds the servers to it.
     pub(super) fn new(brokers: &[BrokerFile], zoo: &mut ZooCfg, findings: &mut Findings) -> Self {
         let mut endpoints: Vec<Endpoint> = Vec::new();
         for endpoint in brokers.iter().flat_map(|broker| &broker.connect) {
@@ -24,7 +24,7 @@ impl Directory {
         let Some(first) = brokers.first().filter(|_| !zoo.is_damaged) else { return Self::default() };
         let place = first.source.place("zookeeper.connect");
         tell_chroots(brokers, findings);
-        // Brokers that name one server each, and all the same file: one server under several names.
+        // If each broker lists one server and there is one ZooKeeper file, all names refer to that server.
         let is_alone = zoo.files == 1 && brokers.iter().all(|broker| broker.connect.len() == 1);
         if zoo.servers.is_empty() {
             let known = endpoints.iter().find(|endpoint| endpoint.is_known()).or(endpoints.first());
@@ -34,11 +34,11 @@ impl Directory {
         if let ([server], [endpoint]) = (&mut zoo.servers[..], &endpoints[..])
             && server.host.is_empty()
         {
-            // `server.1=0.0.0.0`: the only one is where brokers look for it.
+            // `server.1=0.0.0.0`: the only server is at the address that the brokers use.
             server.host.clone_from(&endpoint.host);
         }
         if !zoo.servers.iter().any(|server| is_local(&server.host)) {
-            // Each broker means the server on its own machine.
+            // `localhost` is a different server for each broker.
             endpoints.retain(|endpoint| !is_local(&endpoint.host));
         }
         let mut directory = Self::default();
@@ -61,7 +61,7 @@ impl Directory {
         directory
     }
 
-    /// Entries that name no server stand for those that no entry names, one for one, or one of them for all.
+    /// Matches unknown entries to the servers that no entry refers to, either one to one or one entry to all.
     fn introduce(&mut self, strangers: &[Endpoint], place: Place<'_>, zoo: &ZooCfg, findings: &mut Findings) {
         let free: Vec<usize> =
             (0..zoo.servers.len()).filter(|server| !self.0.iter().any(|(_, named)| named.contains(server))).collect();
@@ -73,7 +73,7 @@ impl Directory {
             [] => {}
             _ if zoo.servers.len() == 1 && !self.0.is_empty() && zoo.files == 1 => {
                 let host = &zoo.servers[0].host;
-                findings.assume(place, format!("{called} of `zookeeper.connect` is `{host}` under another name"));
+                findings.assume(place, format!("{called} in `zookeeper.connect` is another name for `{host}`"));
                 self.0.extend(strangers.iter().cloned().map(|stranger| (stranger, vec![0])));
             }
             [service] if self.0.is_empty() && free.len() > 1 => {
@@ -92,7 +92,7 @@ impl Directory {
                     findings.assume(
                         place,
                         format!(
-                            "{called} of `zookeeper.connect` and {hosts} of {} are the same, in this order",
+                            "{called} in `zookeeper.connect` and {hosts} in {} are the same hosts, in this order",
                             zoo.file
                         ),
                     );
@@ -109,13 +109,13 @@ impl Directory {
                 let hosts = names(&mut zoo.servers.iter().map(|server| server.host.as_str()));
                 findings.error(
                     place,
-                    format!("`zookeeper.connect` names {called}, but the servers of {} are {hosts}", zoo.file),
+                    format!("`zookeeper.connect` lists {called}, but the servers in {} are {hosts}", zoo.file),
                 );
             }
         }
     }
 
-    /// Brokers on a server's machine have its name for that, where their files call it otherwise.
+    /// Gives brokers that share a machine with a ZooKeeper server that server's host name.
     pub(super) fn name_machines(&self, brokers: &mut [BrokerFile], zoo: &ZooCfg) {
         for host in brokers.iter_mut().map(|broker| &mut broker.endpoint.host).filter(|host| !is_local(host)) {
             if let Some((_, servers)) = self.0.iter().find(|(endpoint, _)| is_same(&endpoint.host, host))
@@ -127,7 +127,8 @@ impl Directory {
         }
     }
 
-    /// The servers that a broker on the machine `own` knows, in the order of its list; all of them if it leaves that open.
+    /// Returns the servers that a broker connects to, in list order, or all servers if none match. `own` selects the
+    /// servers on the broker's machine.
     pub(super) fn connect(&self, broker: &BrokerFile, own: impl Fn(usize) -> bool, servers: usize) -> Vec<usize> {
         let mut known = Vec::new();
         for endpoint in &broker.connect {
@@ -143,8 +144,8 @@ impl Directory {
 }
 
 impl ZooCfg {
-    /// The server that an entry names. Several on one machine are told apart by their ports, or else by the order: `before` entries
-    /// name the machine already.
+    /// Returns the server that an entry refers to. Servers on one machine are distinguished by port, or else by order:
+    /// `before` is the number of earlier entries for that machine.
     fn named(&self, endpoint: &Endpoint, before: usize) -> Option<usize> {
         let same: Vec<usize> =
             (0..self.servers.len()).filter(|server| is_same(&self.servers[*server].host, &endpoint.host)).collect();
@@ -152,13 +153,13 @@ impl ZooCfg {
         by_port.or(same.get(before)).or(same.last()).copied()
     }
 
-    /// The ports at which a server takes clients; none if its file leaves them open.
+    /// Returns a server's client ports. Empty if they are unknown.
     fn ports(&self, server: usize) -> Vec<u16> {
         self.servers[server].client_port.map_or_else(|| self.client_ports.clone(), |port| vec![port])
     }
 }
 
-/// Brokers below different paths of one ensemble do not see each other, which is mostly a slip.
+/// Reports brokers with different chroots. They would not see each other, which is usually a mistake.
 fn tell_chroots(brokers: &[BrokerFile], findings: &mut Findings) {
     let mut chroots = brokers.iter().filter_map(|broker| {
         let connect = broker.source.value("zookeeper.connect")?;
@@ -167,14 +168,15 @@ fn tell_chroots(brokers: &[BrokerFile], findings: &mut Findings) {
     let Some((first, usual)) = chroots.next() else { return };
     if let Some((other, own)) = chroots.find(|(_, own)| *own != usual) {
         let text = format!(
-            "the brokers are one cluster; as it stands they are not, since `zookeeper.connect` has the path `{own}` here, and `{usual}` at broker {}",
+            "the brokers form one cluster; as configured they would not, since the `zookeeper.connect` chroot \
+             is `{own}` here and `{usual}` on broker {}",
             first.config.broker_id
         );
         findings.assume(other.source.place("zookeeper.connect"), text);
     }
 }
 
-/// The ensemble of `zookeeper.connect`, where no file lists it: one server runs by itself without a `server.N`.
+/// Derives the ensemble from `zookeeper.connect` when no file has `server.N` lines.
 fn list_servers(endpoints: &[Endpoint], place: Place<'_>, zoo: &mut ZooCfg, findings: &mut Findings) {
     let server = |(id, endpoint): (u64, &Endpoint)| Server {
         id,
@@ -186,31 +188,33 @@ fn list_servers(endpoints: &[Endpoint], place: Place<'_>, zoo: &mut ZooCfg, find
     };
     zoo.servers = (1..).zip(endpoints).map(server).collect();
     if zoo.servers.is_empty() {
-        // Without a `server.N` a server runs by itself.
+        // Without `server.N` lines, a server runs standalone.
         let count = if zoo.is_standalone { 1 } else { UNKNOWN_SERVERS };
         zoo.servers = (1..=count as u64)
             .map(|id| Server { id, file: place.file.to_owned(), line: place.line, ..Server::default() })
             .collect();
         let text = match zoo.is_standalone {
-            true => format!("{} has no `server.N`: there is one ZooKeeper server", zoo.file),
-            false => format!("no file lists the ZooKeeper servers; there are {UNKNOWN_SERVERS}"),
+            true => format!("{} has no `server.N` lines; using one standalone ZooKeeper server", zoo.file),
+            false => format!("no file lists the ZooKeeper servers; using {UNKNOWN_SERVERS}"),
         };
         findings.assume(place, text);
     } else if zoo.servers.len() > 1 {
         let servers = zoo.servers.len();
         let text = if zoo.files > 1 {
-            // They would not be one: brokers that connect to different servers do not see each other.
+            // In reality they would not: brokers that connect to different servers would not see each other.
             format!(
-                "the {servers} ZooKeeper servers form an ensemble; without `server.N` lines each runs alone, and splits the cluster"
+                "the {servers} ZooKeeper servers form an ensemble; without `server.N` lines, each would really \
+                 run standalone and split the cluster"
             )
         } else {
-            format!("no `server.N` lists the ensemble; its {servers} servers are those of `zookeeper.connect`")
+            format!("no `server.N` lines list the ensemble; using the {servers} servers in `zookeeper.connect`")
         };
         findings.assume(place, text);
     }
 }
 
-/// Whether a server answers there. A broker that knocks at another port than its server's finds nobody, and tries the next one of its list.
+/// Whether the server listens on the entry's port. A broker that uses the wrong port cannot connect and tries the next
+/// entry.
 fn check_port(
     endpoint: &Endpoint,
     server: usize,
@@ -236,7 +240,7 @@ fn check_port(
         let place = broker.source.place("zookeeper.connect");
         let finds = |other: &Endpoint| zoo.named(other, 0).is_some_and(|server| is_right(other, server));
         if broker.connect.iter().any(finds) {
-            findings.assume(place, format!("{message}: the broker finds the other servers only"));
+            findings.assume(place, format!("{message}: the broker can reach only the other servers"));
         } else {
             findings.error(place, message.clone());
         }

@@ -8,7 +8,7 @@ use super::source::is_open;
 use super::{Findings, NotModelled, Place};
 use crate::yaml::node::{Node, Value};
 
-/// Pods of a set whose size is a placeholder.
+/// Replica count to use when it is a placeholder.
 const USUAL_REPLICAS: usize = 3;
 
 /// Reason for not importing storage that does not outlive its pod.
@@ -119,7 +119,7 @@ impl Fields {
         self.parsed(node, &[key], |text| text.trim().parse().ok()).map(|count| findings.replicas(place, count))
     }
 
-    /// Has the report explain why `node` is not imported.
+    /// Marks `node` as not imported, with the reason to report.
     pub(super) fn skip(&self, node: &Node, why: impl Into<String>) {
         self.mark(node, Mark::Skipped(why.into()));
     }

@@ -1,4 +1,4 @@
-//! Folders that hold the files of one machine each: `node1/server.properties` and `node1/zoo.cfg`.
+//! Directories that hold one machine's files each: `node1/server.properties` and `node1/zoo.cfg`.
 
 use std::collections::BTreeSet;
 
@@ -6,8 +6,8 @@ use super::Findings;
 use super::address::{is_local, split_host};
 use super::source::{Source, is_open};
 
-/// Where each folder has a broker's file and a ZooKeeper server's, both run on one machine, whatever names they have for it. The servers get
-/// the name that the broker beside them has.
+/// Co-locates each broker with the ZooKeeper server whose file is in the same directory, even if their host names
+/// differ. The server takes the broker's host name.
 pub(super) fn join(brokers: &[Source], ensemble: &mut [Source], findings: &mut Findings) {
     let (Some(of_brokers), Some(of_servers)) = (own(brokers), own(ensemble)) else { return };
     let listed = |source: &Source| -> Vec<(String, String)> {
@@ -28,7 +28,8 @@ pub(super) fn join(brokers: &[Source], ensemble: &mut [Source], findings: &mut F
         return;
     }
     let names: Vec<&str> = servers.iter().map(|(_, host)| host.as_str()).collect();
-    let text = format!("{} run on the machines of the brokers that have files beside theirs", names.join(", "));
+    let text =
+        format!("{} run on the same hosts as the brokers whose files are in the same directories", names.join(", "));
     findings.assume(ensemble[0].place(&servers[0].0), text);
     for source in ensemble {
         for property in &mut source.properties {
@@ -39,7 +40,7 @@ pub(super) fn join(brokers: &[Source], ensemble: &mut [Source], findings: &mut F
     }
 }
 
-/// The folder that tells each file from the others, if there is one.
+/// Returns the directory that distinguishes each file from the others, if there is one.
 fn own(sources: &[Source]) -> Option<Vec<String>> {
     let paths: Vec<Vec<&str>> = sources.iter().map(|source| source.file.split('/').collect()).collect();
     let first = paths.first().filter(|_| paths.len() > 1)?;
@@ -49,7 +50,7 @@ fn own(sources: &[Source]) -> Option<Vec<String>> {
     own.filter(|own| own.iter().collect::<BTreeSet<_>>().len() == own.len())
 }
 
-/// The name by which others reach a broker.
+/// Returns the host name at which a broker is reachable.
 fn host(broker: &Source) -> Option<String> {
     let listeners = ["advertised.listeners", "listeners"].into_iter().filter_map(|key| broker.value(key));
     let hosts = listeners.filter_map(|list| Some(split_host(list.split(',').next()?.split_once("://")?.1).0));

@@ -1,6 +1,6 @@
-//! Values of Helm charts for Kafka: those of Bitnami and Confluent, and the one of the incubator.
+//! Imports Helm values for the Bitnami, Confluent and incubator Kafka charts.
 //!
-//! Values say only what differs from a chart's own, whose defaults are filled in here.
+//! Values files contain only overrides, so the charts' defaults are built in here.
 
 use super::describe::Document;
 use super::fields::{EPHEMERAL, Fields};
@@ -15,7 +15,7 @@ use super::source::Source;
 use super::{Beside, Findings, Place};
 use crate::yaml::node::Node;
 
-/// Values of Bitnami's chart, each with the option that it sets.
+/// Values of Bitnami's chart, each with the broker property that it sets.
 const OPTIONS: &[(&str, &str)] = &[
     ("defaultReplicationFactor", "default.replication.factor"),
     ("offsetsTopicReplicationFactor", "offsets.topic.replication.factor"),
@@ -37,10 +37,10 @@ const OPTIONS: &[(&str, &str)] = &[
     ("numRecoveryThreadsPerDataDir", "num.recovery.threads.per.data.dir"),
     ("zookeeperConnectionTimeoutMs", "zookeeper.connection.timeout.ms"),
 ];
-/// Values that only a chart for Kafka has.
+/// Values that only a Kafka chart has.
 const SURE: &[&str] =
     &["defaultReplicationFactor", "offsetsTopicReplicationFactor", "externalZookeeper", "kraft", "minBrokerId"];
-/// Values of which such a chart has several, and others one at most.
+/// Values of which a Kafka chart has several and other charts at most one.
 const LIKELY: &[&str] = &[
     "replicaCount",
     "zookeeper",
@@ -53,10 +53,10 @@ const LIKELY: &[&str] = &[
     "externalAccess",
     "auth",
 ];
-/// Nodes of Bitnami's chart in KRaft mode that are brokers alone are numbered from here on.
+/// First id of broker-only nodes in Bitnami's chart in KRaft mode.
 const FIRST_BROKER: usize = 100;
 
-/// Whose chart it is.
+/// The chart's publisher.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Chart {
     Bitnami,
@@ -64,7 +64,7 @@ enum Chart {
     Incubator,
 }
 
-/// The values of the chart for Kafka, which may stand among those of a chart that brings it along.
+/// Returns the Kafka chart's values, which may be nested in those of a parent chart.
 fn values(document: &Node) -> Option<(Chart, &Node)> {
     let is_object = ["apiVersion", "services", "kind"].iter().any(|field| document.get(field).is_some());
     if is_object {
@@ -84,17 +84,17 @@ fn values(document: &Node) -> Option<(Chart, &Node)> {
     })
 }
 
-/// Whether a YAML document holds such values.
+/// Whether a YAML document holds values for a Kafka chart.
 pub(super) fn is_values(document: &Node) -> bool {
     values(document).is_some()
 }
 
-/// Whether a text is a template, from which Helm makes YAML.
+/// Whether the text is a Helm template.
 pub(super) fn is_template(text: &str) -> bool {
     ["{{- ", "{{ .", "{{ include", "{{ template"].iter().any(|mark| text.contains(mark))
 }
 
-/// The image of `image: {repository, tag}`, or of `image` and `imageTag`.
+/// Returns the image from `image: {repository, tag}`, or from `image` and `imageTag`.
 fn image(values: &Node, fields: &Fields) -> Image {
     let text = |path: &[&str]| fields.text(values, path).unwrap_or_default();
     let repository = fields.text(values, &["image"]).unwrap_or_else(|| text(&["image", "repository"]));
@@ -113,7 +113,7 @@ struct Reader<'a> {
     release: Option<Named>,
 }
 
-/// A stateful set of the chart.
+/// One of the chart's StatefulSets.
 struct Pods<'a> {
     name: String,
     /// The section that describes it.
@@ -233,7 +233,7 @@ impl<'a> Reader<'a> {
         Pods { name, section, count: count.unwrap_or(0), first_id, is_broker: true, is_voter: false }
     }
 
-    /// Returns the options of a set's nodes; of two with one name the later one counts.
+    /// Returns the properties of a set's nodes. Later entries override earlier ones.
     fn options(&self, pods: &Pods<'_>) -> Vec<Property> {
         let (fields, mut all) = (self.fields, Vec::new());
         let named = if self.major.is_some_and(|major| major >= SECTIONS) { &[] } else { OPTIONS };

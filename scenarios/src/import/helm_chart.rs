@@ -1,4 +1,4 @@
-//! The version of Bitnami's Kafka chart, which decides what its values mean.
+//! The version of Bitnami's Kafka chart, which determines the meaning of its values.
 
 use super::project::beside_of;
 use super::release::Named;

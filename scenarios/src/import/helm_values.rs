@@ -1,4 +1,4 @@
-//! Several files with values of one chart, put together as Helm does it.
+//! Merges several values files of one chart the way Helm does.
 
 use super::Beside;
 use super::describe::Lines;
@@ -7,8 +7,8 @@ use super::several::File;
 use crate::yaml::base::merged;
 use crate::yaml::node::{self, Node, Value};
 
-/// The values of all files, later ones before earlier ones, and below them those of the charts that lie in `charts/`. Their lines are
-/// counted as if they were one file. `None` if they hold nothing.
+/// Merges the files' values over those of the subcharts in `charts/`. Later files take precedence. Lines are numbered
+/// as if the files were concatenated. Returns `None` if there are no values.
 pub(super) fn together(files: &[File<'_>], beside: Beside<'_>) -> Option<(Node, Lines)> {
     let (mut lines, mut before) = (Lines::default(), 0);
     let mut read = |name: String, text: &str| {

@@ -1,9 +1,9 @@
-//! Settings that lie in images: known ones, those that a Dockerfile here makes, and those of which nothing is known.
+//! Tests for settings inside images: well-known, locally built and unknown images.
 
 use super::tests::{descriptions, shape};
 use super::{Answers, ImportedCluster};
 
-/// A compose file in a folder with others.
+/// Imports a Compose file with `others` in the same directory.
 fn read(text: &str, others: &[(&str, &str)]) -> ImportedCluster {
     let beside = |path: &str| {
         let path = path.trim_start_matches("./");
@@ -22,22 +22,22 @@ fn an_image_that_holds_all_settings_is_a_broker_by_itself() {
     let one = |image: &str| read(&format!("services:\n  stream: {{image: '{image}'}}\n"), &[]);
     let with_zookeeper = one("landoop/fast-data-dev:latest");
     assert_eq!(shape(&with_zookeeper), "1001@stream | 1@stream | 1");
-    assert!(says(&with_zookeeper, "no file here has the settings of `stream`"));
+    assert!(says(&with_zookeeper, "these files have no settings for `stream`"));
     for image in ["example/kafka:3.7.0", "confluentinc/confluent-local:7.7.0"] {
         let imported = one(image);
         assert_eq!(imported.cluster.kafka.version, "3.7.0", "{image}");
         assert_eq!(imported.cluster.kafka.quorum.as_ref().map(|quorum| quorum.controllers.len()), Some(1));
     }
-    // What is said of ZooKeeper says that there is one.
+    // A ZooKeeper variable implies ZooKeeper mode.
     let told =
         read("services: {kafka: {image: example/kafka, environment: {ZOOKEEPER_AUTOPURGE_PURGE_INTERVAL: 0}}}", &[]);
     assert_eq!(shape(&told), "1001@kafka | 1@kafka | 1");
-    // Before there was another mode.
+    // This version predates KRaft.
     assert_eq!(shape(&one("example/kafka:2.8.1")), "1001@stream | 1@stream | 1");
 }
 
 #[test]
-fn a_dockerfile_says_what_lies_in_an_image() {
+fn a_dockerfile_provides_the_settings_inside_an_image() {
     let compose = "
 services:
   zk: {image: 'zookeeper:3.8'}
@@ -80,7 +80,7 @@ fn a_script_in_an_image_writes_settings_of_variables() {
 }
 
 #[test]
-fn variables_of_ones_own_are_known_by_their_ends() {
+fn custom_variables_are_recognised_by_their_suffix() {
     let compose = "
 services:
   store: {image: 'zookeeper:3.8'}
@@ -95,7 +95,7 @@ services:
 }
 
 #[test]
-fn node_pools_may_lie_beside_their_cluster() {
+fn node_pools_may_be_in_a_neighbouring_manifest() {
     let kafka =
         "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: log}\nspec: {kafka: {version: 3.9.0}}\n";
     let pool = |name: &str, cluster: &str| {
@@ -111,10 +111,10 @@ fn node_pools_may_lie_beside_their_cluster() {
 }
 
 #[test]
-fn encrypted_values_are_told_as_such() {
+fn encrypted_values_are_reported() {
     let text = "services:\n  kafka:\n    image: ENC[AES256_GCM,data:x]\n";
     let errors = descriptions(&[("compose.yaml", text)], &|_| None, &Answers::default()).unwrap_err();
-    assert!(errors[0].to_string().starts_with("compose.yaml:3: values here are encrypted"), "{errors:?}");
+    assert!(errors[0].to_string().starts_with("compose.yaml:3: this file appears to be encrypted"), "{errors:?}");
 }
 
 #[test]

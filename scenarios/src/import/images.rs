@@ -1,4 +1,4 @@
-//! What container images hold: releases, and the file that configures the process.
+//! Well-known container images: the versions they contain and how they configure the process.
 
 use models::kafka::release::KafkaRelease;
 use models::zk::release::ZooKeeperRelease;
@@ -6,7 +6,7 @@ use models::zk::release::ZooKeeperRelease;
 use super::AnyKafka;
 use super::release::Named;
 
-/// The lines of Confluent's images, with the release of Kafka in each.
+/// Confluent Platform versions, each with its Kafka version.
 const CONFLUENT: &[(&str, &str)] = &[
     ("2.0", "0.9.0"),
     ("3.0", "0.10.0"),
@@ -39,7 +39,8 @@ const CONFLUENT: &[(&str, &str)] = &[
     ("8.2", "4.2"),
 ];
 
-/// The lines of Debezium's images, with the releases of Kafka and ZooKeeper that their Dockerfiles name. From 3.2 on there is no ZooKeeper.
+/// Debezium image versions, with the Kafka and ZooKeeper versions from their Dockerfiles. There is no ZooKeeper from
+/// 3.2 on.
 const DEBEZIUM: &[(&str, &str, &str)] = &[
     ("0.1", "0.9.0.1", "3.4.6"),
     ("0.2", "0.9.0.1", "3.4.6"),
@@ -79,7 +80,7 @@ const DEBEZIUM: &[(&str, &str, &str)] = &[
     ("3.7", "4.3.0", ""),
 ];
 
-/// Images in which a ZooKeeper server runs beside the broker, as their Dockerfiles say.
+/// Images that run both a broker and a ZooKeeper server, according to their Dockerfiles.
 const WHOLE: &[(&str, &str)] = &[
     ("spotify", "kafka"),
     ("landoop", "fast-data-dev"),
@@ -91,7 +92,7 @@ const WHOLE: &[(&str, &str)] = &[
     ("obsidiandynamics", "kafka"),
 ];
 
-/// An image by its name, such as `docker.io/confluentinc/cp-kafka:7.3.2`.
+/// An image reference, such as `docker.io/confluentinc/cp-kafka:7.3.2`.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Image(String);
 
@@ -100,7 +101,7 @@ impl Image {
         Self(name)
     }
 
-    /// The name without registry, owner and tag.
+    /// Returns the name without registry, owner and tag.
     pub(super) fn program(&self) -> &str {
         let name = self.0.rsplit('/').next().unwrap_or_default();
         name.split([':', '@']).next().unwrap_or_default()
@@ -114,49 +115,49 @@ impl Image {
         self.0.rsplit('/').nth(1).is_some_and(|name| name.starts_with(owner))
     }
 
-    /// Whether a broker runs in it unless told otherwise.
+    /// Whether the image runs a broker by default.
     pub(super) fn is_kafka(&self) -> bool {
         matches!(self.program(), "kafka" | "cp-kafka" | "cp-server" | "cp-enterprise-kafka")
     }
 
-    /// Whether a ZooKeeper server runs in it too.
+    /// Whether the image also runs a ZooKeeper server.
     pub(super) fn has_zookeeper(&self) -> bool {
         WHOLE.iter().any(|(owner, program)| self.is_of(owner) && self.program() == *program)
     }
 
-    /// Whether it runs a cluster by itself.
+    /// Whether the image runs a complete cluster.
     pub(super) fn is_whole(&self) -> bool {
         self.has_zookeeper() || self.is_of("confluentinc") && self.program() == "confluent-local"
     }
 
-    /// Whether it is the one of Kafka's own makers, which has no ZooKeeper mode.
+    /// Whether it is the official Apache Kafka image, which has no ZooKeeper mode.
     pub(super) fn is_apaches(&self) -> bool {
         self.is_of("apache") && matches!(self.program(), "kafka" | "kafka-native")
     }
 
-    /// Whether a ZooKeeper server runs in it unless told otherwise.
+    /// Whether the image runs a ZooKeeper server by default.
     pub(super) fn is_zookeeper(&self) -> bool {
         matches!(self.program(), "zookeeper" | "cp-zookeeper")
     }
 
-    /// Whether it writes the process's configuration anew at each start, out of the environment alone.
+    /// Whether it is a Confluent image, which regenerates its configuration from the environment at each start.
     pub(super) fn is_confluent(&self) -> bool {
         self.program().starts_with("cp-")
     }
 
-    /// Whether it is of somebody's own making: where it looks for its configuration is known from the files alone.
+    /// Whether it is a custom image, whose configuration paths are known only from the imported files.
     pub(super) fn is_own(&self) -> bool {
         let makers = ["confluentinc", "bitnami", "wurstmeister", "apache", "debezium", "strimzi"];
         let is_official = self.is_zookeeper() && !self.0.contains('/');
         !is_official && !makers.iter().any(|maker| self.is_of(maker))
     }
 
-    /// Whether variables count besides a configuration that is there already.
+    /// Whether the image applies variables on top of an existing configuration file.
     pub(super) fn merges(&self) -> bool {
         self.is_of("wurstmeister") || self.is_of("debezium")
     }
 
-    /// The settings of a ZooKeeper server that nothing else is said of.
+    /// Returns the image's default ZooKeeper settings.
     pub(super) fn server_defaults(&self) -> &'static [(&'static str, &'static str)] {
         match self.program() {
             "cp-zookeeper" => &[("initLimit", "10"), ("syncLimit", "5")],
@@ -170,15 +171,15 @@ impl Image {
         }
     }
 
-    /// The release of Kafka that it holds, as far as its tag tells.
+    /// Returns the Kafka version, if the tag identifies it.
     pub(super) fn kafka(&self) -> Option<Named> {
         if self.program() == "zookeeper" {
             return None;
         }
-        // `confluent-local` has the tags of the others.
+        // `confluent-local` uses the same tags as Confluent's other images.
         if self.is_confluent() || self.is_of("confluentinc") {
             let (line, release) = CONFLUENT.iter().find(|(line, _)| self.is_line(line))?;
-            // Their patches go on from Kafka's, mostly with the same number.
+            // Confluent's patch number usually matches Kafka's.
             let patch = self.tag()[line.len()..].split('-').next().unwrap_or_default();
             let exact = AnyKafka::parse(&format!("{release}{patch}")).is_ok().then(|| format!("{release}{patch}"));
             return Named::parse(exact.as_deref().unwrap_or(release));
@@ -193,7 +194,7 @@ impl Image {
         Named::parse(parts.get(usize::from(scala && parts.len() > 1))?.trim_start_matches('v'))
     }
 
-    /// The release of ZooKeeper that it holds, as far as its tag tells.
+    /// Returns the ZooKeeper version, if the tag identifies it.
     pub(super) fn zookeeper(&self) -> Option<ZooKeeperRelease> {
         if self.is_confluent() || self.program().contains("kafka") {
             return self.kafka()?.release.with_zookeeper().map(KafkaRelease::zookeeper);
@@ -209,14 +210,14 @@ impl Image {
         ZooKeeperRelease::parse(named).ok()
     }
 
-    /// Whether the tag is of a line such as `7.3`: that itself, `7.3.2` or `7.3.2-ubi8`.
+    /// Whether the tag belongs to a series such as `7.3`: `7.3`, `7.3.2` or `7.3.2-ubi8`.
     fn is_line(&self, line: &str) -> bool {
         self.tag().strip_prefix(line).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '-']))
     }
 }
 
 #[test]
-fn a_tag_tells_what_runs() {
+fn a_tag_identifies_the_versions() {
     let table = [
         ("confluentinc/cp-kafka:7.3.2", "3.3.2", "3.6.3"),
         ("confluentinc/cp-zookeeper:5.5.1-ubi8", "2.5.1", "3.5.8"),

@@ -1,4 +1,4 @@
-//! An inventory of Ansible: machines, their groups, and the variables of both.
+//! Parses Ansible inventories: hosts, groups and their variables.
 
 use std::collections::BTreeMap;
 
@@ -12,10 +12,10 @@ use crate::yaml::node::{self, Key, Node};
 /// Variables by name.
 pub(super) type Variables = BTreeMap<String, Value>;
 
-/// Most machines that a pattern such as `kafka[1:3]` stands for.
+/// Maximum number of hosts that a pattern such as `kafka[1:3]` expands to.
 const MAX_HOSTS: usize = 256;
 
-/// A machine.
+/// An inventory host.
 #[derive(Clone, Debug)]
 pub(super) struct Host {
     pub(super) name: String,
@@ -24,7 +24,7 @@ pub(super) struct Host {
     pub(super) variables: Variables,
 }
 
-/// A group of machines.
+/// A group of hosts.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Group {
     pub(super) name: String,
@@ -33,7 +33,7 @@ pub(super) struct Group {
     pub(super) variables: Variables,
 }
 
-/// Everything that inventories say.
+/// The merged contents of all inventory files.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Inventory {
     pub(super) hosts: Vec<Host>,
@@ -42,23 +42,23 @@ pub(super) struct Inventory {
     pub(super) limits: Limits<Origin>,
 }
 
-/// Whether a text is an inventory as Ansible has them besides YAML: machines below names of groups.
+/// Whether the text is an INI inventory: hosts listed under group headers.
 pub(super) fn is_ini(text: &str) -> bool {
     let lines = || text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with(['#', ';']));
     let is_group = |line: &str| section(line).is_some_and(|name| !matches!(name, "Unit" | "Service" | "Install"));
     let has_group = lines().any(is_group);
-    // The first word names a machine; what follows it are variables.
+    // The first word is the host name, followed by its variables.
     let is_name =
         |word: &str| word.chars().all(|c| c.is_alphanumeric() || matches!(c, '.' | '-' | '_' | ':' | '[' | ']'));
     let is_host = |line: &str| !line.starts_with('[') && line.split_whitespace().next().is_some_and(is_name);
     let is_variable = |word: &str| word.starts_with("ansible_") && word.contains('=');
-    // One whose groups are still to be filled.
+    // An inventory whose groups are all still empty.
     let is_empty = || lines().count() > 1 && lines().all(is_group);
     has_group && (lines().any(is_host) || is_empty())
         || lines().any(|line| is_host(line) && line.split_whitespace().skip(1).any(is_variable))
 }
 
-/// The same of a file that is called like YAML. Ansible tries one form after the other.
+/// Whether a file with a YAML extension is really an INI inventory. Ansible tries each format in turn.
 pub(super) fn is_ini_in_disguise(text: &str) -> bool {
     let first = text.lines().map(str::trim).find(|line| !line.is_empty() && !line.starts_with(['#', ';']));
     first.and_then(section).is_some() && is_ini(text)
@@ -86,7 +86,7 @@ pub(super) fn is_yaml(node: &Node) -> bool {
 }
 
 impl Inventory {
-    /// Adds what a file says.
+    /// Adds the contents of an INI inventory.
     pub(super) fn add_ini(&mut self, file: &str, text: &str) {
         let (mut group, mut part) = (String::new(), "hosts");
         for (index, line) in text.lines().enumerate() {
@@ -126,7 +126,7 @@ impl Inventory {
         }
     }
 
-    /// Adds what a document says.
+    /// Adds the contents of a YAML inventory.
     pub(super) fn add_yaml(&mut self, file: &str, node: &Node) {
         for (key, group) in node.entries() {
             self.add_group(file, &key.name, group);
@@ -168,7 +168,7 @@ impl Inventory {
         }
     }
 
-    /// The group of that name, a new one if need be.
+    /// Returns the named group, creating it if necessary.
     pub(super) fn group(&mut self, name: &str) -> &mut Group {
         let at = self.groups.iter().position(|group| group.name == name).unwrap_or_else(|| {
             self.groups.push(Group { name: name.to_owned(), ..Group::default() });
@@ -177,7 +177,7 @@ impl Inventory {
         &mut self.groups[at]
     }
 
-    /// The machines of a group and of those in it.
+    /// Returns the hosts of a group and of its descendants.
     pub(super) fn members(&self, name: &str) -> Vec<&str> {
         if name == "all" {
             return self.hosts.iter().map(|host| host.name.as_str()).collect();
@@ -201,7 +201,7 @@ impl Inventory {
         members
     }
 
-    /// The variables of a machine: its groups' first, from the widest one on, then its own.
+    /// Returns a host's variables. Smaller groups override larger ones, and the host's own variables override both.
     pub(super) fn variables(&self, host: &Host) -> Variables {
         let mut groups: Vec<(usize, &Group)> = self
             .groups
@@ -219,7 +219,7 @@ impl Inventory {
     }
 }
 
-/// The machines that a pattern names: `kafka[1:3].example.com`. A longer range ends one host past the limit.
+/// Expands a host pattern such as `kafka[1:3].example.com`. A longer range is cut off one host past the limit.
 fn hosts(pattern: &str) -> Vec<String> {
     let range = || {
         let (before, rest) = pattern.split_once('[')?;
@@ -240,7 +240,7 @@ fn hosts(pattern: &str) -> Vec<String> {
     range().unwrap_or_else(|| vec![pattern.to_owned()])
 }
 
-/// The words of a line, of which quotation marks hold several together.
+/// Splits a line into words, honouring quotes.
 fn words(line: &str) -> Vec<String> {
     let (mut words, mut word, mut quote) = (Vec::new(), String::new(), None);
     for c in line.chars() {
@@ -256,7 +256,7 @@ fn words(line: &str) -> Vec<String> {
     words
 }
 
-/// A value as Python writes it.
+/// Parses a Python literal.
 fn literal(text: &str) -> Value {
     let quoted = |mark: char| text.strip_prefix(mark)?.strip_suffix(mark);
     if let Some(text) = quoted('"').or_else(|| quoted('\'')) {
@@ -268,9 +268,9 @@ fn literal(text: &str) -> Value {
     }
 }
 
-/// Variables as YAML has them.
+/// Converts a YAML map to variables.
 pub(super) fn variables(node: &Node) -> Variables {
-    // Plays of old have them as a list of maps.
+    // Old playbooks use a list of maps.
     let entries = node.entries().iter().chain(node.items().iter().flat_map(Node::entries));
     entries.map(|(key, node)| (key.name.clone(), value(node))).collect()
 }
@@ -283,7 +283,7 @@ pub(super) fn value(node: &Node) -> Value {
     }
 }
 
-/// A single value, as a number or a truth if it is one.
+/// Converts a scalar to a boolean, a number or a string.
 pub(super) fn plain(text: &str) -> Value {
     match text {
         "true" | "True" | "yes" => Value::from(true),

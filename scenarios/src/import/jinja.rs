@@ -1,4 +1,4 @@
-//! Templates of Jinja, as Ansible fills them in.
+//! Renders Jinja templates the way Ansible does.
 
 use minijinja::syntax::SyntaxConfig;
 use std::sync::{Arc, Mutex};
@@ -10,19 +10,19 @@ use super::setup::{Dialect, Pattern, modules};
 use super::several::File;
 use super::{Beside, project};
 
-/// Most that one template may do.
+/// Evaluation budget of one template.
 const FUEL: u64 = 1_000_000;
-/// Most templates that one may include.
+/// Maximum number of includes per template.
 const MAX_INCLUDES: usize = 16;
-/// Stands before a line's number at its beginning while a template is filled in.
+/// Delimits the source line number that is prefixed to a line during rendering.
 const MARK: char = '\u{1}';
 
-/// Whether a text is one.
+/// Whether the text contains Jinja syntax.
 pub(super) fn is_template(text: &str) -> bool {
     text.contains("{{") || text.contains("{%")
 }
 
-/// What Ansible has besides Jinja's own.
+/// Returns a Jinja environment with Ansible's additional filters and tests.
 pub(super) fn environment() -> Environment<'static> {
     let mut environment = Environment::new();
     environment.set_undefined_behavior(UndefinedBehavior::SemiStrict);
@@ -34,7 +34,7 @@ pub(super) fn environment() -> Environment<'static> {
         Some(text) => matches!(text.to_lowercase().as_str(), "yes" | "true" | "on" | "1"),
         None => value.is_true(),
     });
-    // A null of YAML is read as an empty text.
+    // YAML null is parsed as an empty string.
     environment.add_test("none", |value: &Value| value.is_none() || value.as_str() == Some(""));
     environment.add_filter("ternary", |value: &Value, yes: Value, no: Value| if value.is_true() { yes } else { no });
     environment.add_filter("mandatory", |value: Value| value);
@@ -117,7 +117,7 @@ pub(super) fn environment() -> Environment<'static> {
 fn formatted(text: &str, args: Rest<Value>) -> Result<String, Error> {
     args.iter().try_fold(text.to_owned(), |text, arg| match text.find("%s").or_else(|| text.find("%d")) {
         Some(at) if !arg.is_undefined() => Ok(format!("{}{arg}{}", &text[..at], &text[at + 2..])),
-        _ => Err(Error::new(ErrorKind::UndefinedError, "a value that is not known")),
+        _ => Err(Error::new(ErrorKind::UndefinedError, "undefined value")),
     })
 }
 
@@ -127,13 +127,13 @@ fn regex_replace(text: &Value, written: &str, with: Option<&str>) -> Result<Stri
     Ok(pattern(text, written)?.replace(&plain, &with, true).unwrap_or(plain))
 }
 
-/// The pattern that a filter is given, if both it and the text are known.
+/// Compiles a filter's pattern. Fails if the pattern is unsupported or the text is undefined.
 fn pattern(text: &Value, written: &str) -> Result<Pattern, Error> {
     let pattern = Pattern::new(&written.replace("\\\\", "\\"), Dialect::Extended).filter(|_| !text.is_undefined());
-    pattern.ok_or_else(|| Error::new(ErrorKind::InvalidOperation, "a pattern or a text that is not known here"))
+    pattern.ok_or_else(|| Error::new(ErrorKind::InvalidOperation, "unsupported pattern or undefined text"))
 }
 
-/// A list that grows: `{% set all = [] %}`, and later `all.append(one)`.
+/// A mutable list, for `{% set all = [] %}` followed by `all.append(one)`.
 #[derive(Debug, Default)]
 struct Growing(Mutex<Vec<Value>>);
 
@@ -165,12 +165,12 @@ impl Object for Growing {
         if let Ok(mut items) = self.0.lock() {
             items.extend(more);
         }
-        // Nothing is printed where a template prints what comes of it.
+        // A template that prints the call's result must print nothing.
         Ok(Value::from(""))
     }
 }
 
-/// Templates with those in them that they include: `{% include './base.j2' %}`. What is not there leaves nothing.
+/// Inlines includes such as `{% include './base.j2' %}`. A missing file counts as empty.
 pub(super) fn with_includes<'a>(files: &[File<'a>], beside: Beside<'_>) -> Vec<(&'a str, String)> {
     let whole = |(file, text): &File<'a>| {
         let mut text = (*text).to_owned();
@@ -184,7 +184,7 @@ pub(super) fn with_includes<'a>(files: &[File<'a>], beside: Beside<'_>) -> Vec<(
     files.iter().map(whole).collect()
 }
 
-/// The first such statement, and the path in it.
+/// Returns the first `include` statement and its path.
 fn included(text: &str) -> Option<(String, String)> {
     text.match_indices("{%").find_map(|(begin, _)| {
         let statement = &text[begin..begin + text[begin..].find("%}")? + 2];
@@ -194,7 +194,7 @@ fn included(text: &str) -> Option<(String, String)> {
     })
 }
 
-/// A template whose empty lists can grow.
+/// Rewrites a template so that its empty lists are mutable.
 fn with_growing_lists(text: &str) -> String {
     let mut parts = text.split("{%");
     let first = parts.next().unwrap_or_default().to_owned();
@@ -207,15 +207,15 @@ fn with_growing_lists(text: &str) -> String {
             all.push_str(&format!("{{%{grown}{end}{rest}"));
             all
         })
-        // What Python has as an operator.
+        // Python's `%` formatting operator.
         .replace("\" % (", "\" | format(")
         .replace("' % (", "' | format(")
 }
 
-/// Fills a template in, and says of each line of the result on which line of the template it stands.
+/// Renders a template and returns the text with the template line number of each output line.
 ///
-/// What cannot be known stays as it is written, and is known from that. `None` if nothing could be made of the template.
-/// `limit` receives the line and a description of each limit that the template reaches.
+/// Expressions that cannot be evaluated stay as written, and so act as placeholders. Returns `None` if the template
+/// cannot be rendered at all. `limit` receives the line and a description of each limit that the template reaches.
 pub(super) fn fill(
     environment: &Environment<'_>,
     text: &str,
@@ -229,7 +229,7 @@ pub(super) fn fill(
         );
     }
     let mut lines = marked(&with_growing_lists(text));
-    // Each round leaves at least one line more as it is.
+    // Each round excludes at least one more line from evaluation.
     for _ in 0..=lines.len() {
         match environment.render_str(&lines.join("\n"), context.clone()) {
             Ok(filled) => return Some(unmarked(&filled)),
@@ -256,7 +256,7 @@ fn is_limit(error: &Error) -> bool {
     error.kind() == ErrorKind::OutOfFuel || error.detail().is_some_and(is_bound)
 }
 
-/// The lines of a template, each with its number where a property begins.
+/// Returns the template's lines, with the line number prefixed to each line that starts a property.
 fn marked(text: &str) -> Vec<String> {
     let mut depth = 0;
     let mut is_joined = false;
@@ -273,7 +273,7 @@ fn marked(text: &str) -> Vec<String> {
 fn unmarked(filled: &str) -> (String, Vec<usize>) {
     let (mut text, mut numbers, mut number) = (String::new(), Vec::new(), 1);
     for line in filled.lines() {
-        // Every second part is a number. Jinja takes away the break behind a block, and hardly anybody means that.
+        // Every second part is a line number. Jinja trims the newline after a block, which is rarely intended here.
         for (index, part) in line.split(MARK).enumerate() {
             if index % 2 == 0 {
                 text.push_str(part);
@@ -291,13 +291,14 @@ fn unmarked(filled: &str) -> (String, Vec<usize>) {
     (text, numbers)
 }
 
-/// A line of which something is not known: as it is written, or, where it begins or ends a block, without what it asks for.
+/// Rewrites a line that cannot be evaluated. It is kept verbatim or, if it opens or closes a block, loses its
+/// expression.
 fn left_open(line: &str) -> Option<String> {
     if line.contains("{% raw %}") {
         return None;
     }
     if is_whole(line) {
-        // Something has to stand between the block and the break.
+        // The empty expression stops `trim_blocks` from removing the newline.
         return Some(format!("{{% raw %}}{line}{{% endraw %}}{{{{ '' }}}}"));
     }
     let mut open = String::new();
@@ -322,7 +323,7 @@ fn left_open(line: &str) -> Option<String> {
     Some(open)
 }
 
-/// Whether all blocks that begin on a line end there, and none that began before.
+/// Whether the line's blocks are balanced: it closes all blocks that it opens, and no others.
 fn is_whole(line: &str) -> bool {
     let mut depth = 0_usize;
     for statement in line.split("{%").skip(1) {

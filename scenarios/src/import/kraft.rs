@@ -1,4 +1,4 @@
-//! A cluster in KRaft mode: files with `process.roles`.
+//! Imports a KRaft cluster from files with `process.roles`.
 
 use models::defect::Defects;
 use models::id::{BrokerId, HostId};
@@ -18,18 +18,18 @@ use crate::cluster::{Broker, Cluster, Controller, FIXED, Kafka, Quorum, ZooKeepe
 const ROLES: &str = "process.roles";
 const MIN_ISR: &str = "min.insync.replicas";
 const MIGRATION: &str = "zookeeper.metadata.migration.enable";
-/// The first release with this mode.
+/// The first version with KRaft mode.
 const FIRST: &str = "2.8.0";
-/// Options that are read here, or make no difference to the model.
+/// Properties that the importer handles itself or that do not affect the simulation.
 const READ_APART: &[&str] =
     &["controller.quorum.voters", "controller.quorum.bootstrap.servers", "controller.listener.names"];
 
-/// Whether a file is one of KRaft mode.
+/// Whether a file configures a KRaft node.
 pub(super) fn is_kraft(source: &Source) -> bool {
     source.option(ROLES).is_some()
 }
 
-/// The same files as a release reads them that has no KRaft mode yet: it ignores the options of that.
+/// Removes the KRaft properties from files of a version that predates KRaft and so ignores them.
 pub(super) fn before_kraft(mut sources: Vec<Source>, answers: &Answers, findings: &mut Findings) -> Vec<Source> {
     for source in &mut sources {
         let named = source.release.as_ref().map(|named| named.release);
@@ -38,7 +38,7 @@ pub(super) fn before_kraft(mut sources: Vec<Source>, answers: &Answers, findings
         if !is_kraft(source) || source.option("zookeeper.connect").is_none() {
             continue;
         }
-        let text = format!("Kafka {release} has no KRaft mode and ignores `{ROLES}`: the cluster has ZooKeeper");
+        let text = format!("Kafka {release} has no KRaft mode and ignores `{ROLES}`; the cluster uses ZooKeeper");
         findings.assume(source.place(ROLES), text);
         source
             .properties
@@ -47,23 +47,23 @@ pub(super) fn before_kraft(mut sources: Vec<Source>, answers: &Answers, findings
     sources
 }
 
-/// Whether an option is one of KRaft mode alone.
+/// Whether a property applies only in KRaft mode.
 pub(super) fn reads(key: &str) -> bool {
     READ_APART.contains(&key) || QuorumConfig::table().iter().any(|option| option.name == key)
 }
 
 /// Whether the node is a broker, and whether it is a controller.
 pub(super) fn roles(source: &Source) -> (bool, bool) {
-    // Where a deployment fills them in, nodes are mostly alike.
+    // If the roles are a placeholder, the nodes are usually all combined.
     let Some(roles) = source.value(ROLES) else { return (true, true) };
     let has = |role: &str| roles.split(',').any(|word| word.trim() == role);
     (has("broker"), has("controller"))
 }
 
-/// Makes a cluster of the files of its nodes.
+/// Builds a cluster from its nodes' files.
 ///
 /// # Errors
-/// Everything that is wrong with the files.
+/// All errors found in the files.
 pub(super) fn import(
     sources: Vec<Source>,
     ensemble: &[Source],
@@ -73,8 +73,8 @@ pub(super) fn import(
     let findings_of = &mut findings;
     let migrates = |source: &&Source| source.value(MIGRATION).is_some_and(|value| value.eq_ignore_ascii_case("true"));
     if let Some(source) = sources.iter().find(migrates).filter(|_| !sources.iter().all(is_kraft)) {
-        let message = "migration from ZooKeeper to KRaft is not simulated; name only the ZooKeeper-mode brokers and \
-                       zoo.cfg, or only the KRaft nodes";
+        let message = "migration from ZooKeeper to KRaft is not simulated; pass only the ZooKeeper-mode brokers and zoo.cfg, \
+             or only the KRaft nodes";
         findings_of.error(source.place(MIGRATION), message);
         return Err(findings.errors);
     }
@@ -85,7 +85,7 @@ pub(super) fn import(
     let release = release(&sources, answers, findings_of);
     let of_release = release.and_then(|release| KafkaRelease::parse(&release.to_string()).ok());
     let defaults = of_release.map_or(Version::Fixed, Version::Release);
-    // Before 3.9 there is no such option, and all controllers vote for good.
+    // Before 3.9 the voter set is static.
     let can_change = release.is_none_or(KraftRelease::changes_voters) && Voters::can_change(&sources);
     let read = |source| BrokerFile::read(source, Some(defaults), findings_of);
     let mut nodes: Vec<BrokerFile> = sources.into_iter().map(read).collect();
@@ -102,7 +102,7 @@ pub(super) fn import(
     if brokers.is_empty() {
         let place = alone.first().map(|node| node.source.place(ROLES));
         let place = place.unwrap_or(super::Place { file: "", line: 1 });
-        findings.error(place, "no file is a broker's: name those with `process.roles=broker` too");
+        findings.error(place, "no file configures a broker: also pass the files with `process.roles=broker`");
         return Err(findings.errors);
     }
     let mut zoo = ZooCfg::of_controllers(voters.listed());
@@ -112,7 +112,7 @@ pub(super) fn import(
     zoo.servers = voters.controllers(&files, &alone, &mut findings);
     let bootstrap = voters.bootstrap(&zoo.servers);
     let bootstrap = bootstrap.map(|nodes| nodes.into_iter().map(BrokerId).collect());
-    // The two halves of a node that is both run on one machine, whatever its listeners are called.
+    // A combined node's broker and controller share a host, whatever their listeners are called.
     let names = machines::of_brokers(&files, &zoo, &mut Findings::default());
     for server in &mut zoo.servers {
         let broker = files.iter().position(|file| i64::from(file.config.broker_id) == server.id as i64);
@@ -128,10 +128,10 @@ pub(super) fn import(
     };
     let mut controllers: Vec<Controller> = zoo.servers.iter().zip(&placed.servers).map(controller).collect();
     controllers.sort_by_key(|controller| controller.id);
-    // Who is not to vote yet is formatted otherwise, which no file tells.
+    // Whether a controller starts as an observer depends on how it was formatted, which the files do not show.
     let initial = can_change.then(|| controllers.iter().map(|controller| controller.id).collect());
     let broker = |(file, host): (&BrokerFile, &HostId)| {
-        // Brokers of this mode agree by the version of their metadata.
+        // KRaft brokers use `metadata.version` instead.
         let config = models::kafka::config::BrokerConfig {
             inter_broker_protocol_version: None::<ProtocolVersion>,
             ..file.config.clone()
@@ -152,12 +152,12 @@ pub(super) fn import(
     findings.finish(placed.topology, cluster, answers)
 }
 
-/// The id that a node's file gives it.
+/// Returns the node's id, if its file sets one.
 fn given(node: &BrokerFile) -> Option<i32> {
     if let Id::Given(id) = node.id { Some(id) } else { None }
 }
 
-/// What Kafka refuses of the options that say who a node is.
+/// Validates `process.roles` and `node.id` as Kafka does.
 fn check(source: &Source, findings: &mut Findings) {
     let Some(property) = source.option(ROLES) else {
         return findings.error(source.place(ROLES), "`process.roles` is missing, while other nodes have it");
@@ -168,20 +168,20 @@ fn check(source: &Source, findings: &mut Findings) {
     } else if let Some(word) =
         property.value.split(',').map(str::trim).find(|word| !matches!(*word, "broker" | "controller"))
     {
-        findings.invalid(place, ROLES, word, "broker, controller, or both with a comma between them");
+        findings.invalid(place, ROLES, word, "broker, controller, or both separated by a comma");
     }
     if source.option("node.id").or(source.option("broker.id")).is_none() {
-        findings.error(source.place("node.id"), "`node.id` is missing: in KRaft mode nobody else numbers the nodes");
+        findings.error(source.place("node.id"), "`node.id` is missing: KRaft mode does not generate ids");
     }
 }
 
-/// The release that runs; none for one with all known defects repaired.
+/// Returns the version to simulate, or `None` for the idealised version without known bugs.
 fn release(sources: &[Source], answers: &Answers, findings: &mut Findings) -> Option<KraftRelease> {
     let first = sources.first()?;
     if let Some(version) = answers.kafka {
         let release = version.release()?;
         if release.in_kraft().is_none() {
-            let message = format!("KRaft mode is known of releases from 3.6 on, and Kafka {release} is to run");
+            let message = format!("KRaft mode is simulated for Kafka 3.6 and later, not for {release}");
             findings.error(first.place(ROLES), message);
         }
         return release.in_kraft();
@@ -189,8 +189,9 @@ fn release(sources: &[Source], answers: &Answers, findings: &mut Findings) -> Op
     let named = sources.iter().find_map(|source| source.release.as_ref())?;
     let Some(release) = named.release.in_kraft() else {
         let (release, oldest) = (named.release, KraftRelease::oldest());
-        let text =
-            format!("Kafka {oldest} with its known bugs; the files name {release}, whose KRaft mode is not simulated");
+        let text = format!(
+            "Kafka {oldest} with its known bugs; the files specify {release}, whose KRaft mode is not simulated"
+        );
         findings.assume(first.place(""), text);
         return Some(oldest);
     };

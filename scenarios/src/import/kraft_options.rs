@@ -1,4 +1,4 @@
-//! Options of a KRaft cluster, each taken from the files of the nodes that read it.
+//! Configuration of a KRaft cluster. Each property is taken from the nodes that use it.
 
 use models::kafka::config::BrokerConfig;
 use models::kafka::kraft::config::QuorumConfig;
@@ -15,7 +15,7 @@ use crate::node_options::{Misplaced, NodeOptions};
 /// Defaults of new topics, which brokers and controllers apply to different requests.
 const TOPIC_DEFAULTS: [&str; 2] = ["default.replication.factor", "num.partitions"];
 
-/// A node's file, and its options of both tables.
+/// A node's file, with its broker and quorum properties.
 struct Node<'a> {
     file: &'a BrokerFile,
     options: NodeOptions,
@@ -36,7 +36,7 @@ impl<'a> Node<'a> {
     }
 }
 
-/// Gives the options that a node's file leaves out the defaults of the release.
+/// Applies the version's defaults to the properties that a node's file does not set.
 pub(super) fn use_defaults(node: &mut BrokerFile, release: KraftRelease) {
     for ((option, value), (_, older)) in release.broker().values().into_iter().zip(BrokerConfig::default().values()) {
         if value != older && node.source.option(option).is_none() {
@@ -45,7 +45,7 @@ pub(super) fn use_defaults(node: &mut BrokerFile, release: KraftRelease) {
     }
 }
 
-/// The options of a cluster, apart from those in each broker's own table.
+/// The cluster-wide properties, as opposed to those in each broker's own configuration.
 pub(super) struct Options {
     /// The brokers' KRaft options.
     pub(super) of_brokers: QuorumConfig,
@@ -87,8 +87,8 @@ pub(super) fn read(files: &[BrokerFile], release: KraftRelease, findings: &mut F
     Options { of_brokers: of_brokers.quorum, of_controllers: Some(of_controllers), misplaced: Misplaced::one_each(all) }
 }
 
-/// Returns one configuration for several nodes: of each option, the value of the first file that sets it. Reports the options
-/// in which the files differ although the model has one value for all of these nodes (`is_shared`).
+/// Merges the configurations of several nodes, taking each property from the first file that sets it. Reports
+/// differences in properties for which the model has one value for all these nodes (`is_shared`).
 fn merged(
     nodes: &[&Node<'_>],
     defaults: &NodeOptions,

@@ -1,4 +1,4 @@
-//! Files of clusters without ZooKeeper.
+//! Tests for importing KRaft clusters.
 
 use super::tests::descriptions;
 use super::tests::shape;
@@ -28,7 +28,7 @@ const SHIPPED: &str = "process.roles=broker,controller\nnode.id=1\ncontroller.qu
 const VOTERS: &str = "controller.quorum.voters=1@k1:9093,2@k2:9093,3@k3:9093\n";
 
 #[test]
-fn what_kafka_starts_with_in_kraft_mode_is_taken() {
+fn valid_kraft_configurations_are_imported() {
     let of_3 = SHIPPED.replace("controller.quorum.bootstrap.servers=localhost", "controller.quorum.voters=1@localhost");
     let both =
         |id: u8| format!("process.roles=broker,controller\nnode.id={id}\nlisteners=PLAINTEXT://k{id}:9092\n{VOTERS}");
@@ -45,7 +45,7 @@ fn what_kafka_starts_with_in_kraft_mode_is_taken() {
         (&[SHIPPED], "1@localhost |  | ", "1@localhost"),
         (&[&of_3], "1@localhost |  | ", "1@localhost"),
         (&[&both(1), &both(2), &both(3)], "1@k1 2@k2 3@k3 |  | ", "1@k1 2@k2 3@k3"),
-        // One file stands for all nodes that are alike.
+        // One file serves for all identical nodes.
         (&[&both(2)], "1@k1 2@k2 3@k3 |  | ", "1@k1 2@k2 3@k3"),
         (&[&template], "1@k1 2@k2 3@k3 |  | ", "1@k1 2@k2 3@k3"),
         (&[&broker(1), &broker(2)], "1@k1 2@k2 |  | ", "9@q1 10@q2 11@q3"),
@@ -62,7 +62,7 @@ fn what_kafka_starts_with_in_kraft_mode_is_taken() {
 }
 
 #[test]
-fn whom_nodes_ask_for_the_leader_is_taken_from_their_files() {
+fn quorum_bootstrap_servers_are_imported() {
     let bootstrap = |asked: &str| {
         let node = |id: u8| {
             format!(
@@ -77,12 +77,12 @@ fn whom_nodes_ask_for_the_leader_is_taken_from_their_files() {
         asked.map(|nodes| nodes.iter().map(|node| node.0).collect::<Vec<_>>())
     };
     assert_eq!(bootstrap("k1:9093,k3:9093"), Some(vec![1, 3]));
-    assert_eq!(bootstrap("k1:9093,k2:9093,k3:9093"), None, "everybody");
-    assert_eq!(bootstrap("controllers:9093"), None, "whoever stands behind that name");
+    assert_eq!(bootstrap("k1:9093,k2:9093,k3:9093"), None, "all controllers");
+    assert_eq!(bootstrap("controllers:9093"), None, "a service name resolves to all controllers");
 }
 
 #[test]
-fn what_kafka_refuses_is_refused_with_file_and_line() {
+fn invalid_configurations_are_rejected_with_file_and_line() {
     let node = |roles: &str, id: &str, more: &str| format!("process.roles={roles}\nnode.id={id}\n{more}");
     let table = [
         (
@@ -91,11 +91,11 @@ fn what_kafka_refuses_is_refused_with_file_and_line() {
         ),
         (
             node("broker", "1", VOTERS),
-            "n1:2: `node.id` 1 is one of `controller.quorum.voters`, and its node is no controller",
+            "n1:2: `node.id` 1 is in `controller.quorum.voters`, but the node is not a controller",
         ),
         (
             node("broker,controller", "4", VOTERS),
-            "n1:2: `node.id` 4 is a controller's, and none of `controller.quorum.voters`: 1, 2, 3",
+            "n1:2: `node.id` 4 is a controller but is not in `controller.quorum.voters`: 1, 2, 3",
         ),
         (
             node("brokers", "1", VOTERS),
@@ -109,7 +109,7 @@ fn what_kafka_refuses_is_refused_with_file_and_line() {
             node("broker", "4", &format!("{VOTERS}broker.session.timeout.ms=9s\n")),
             "n1:4: `broker.session.timeout.ms`: `9s` is not valid",
         ),
-        (node("controller", "1", VOTERS), "n1:1: no file is a broker's"),
+        (node("controller", "1", VOTERS), "n1:1: no file configures a broker"),
         (format!("process.roles=broker\n{VOTERS}"), "n1:2: `node.id` is missing"),
     ];
     for (text, expected) in table {
@@ -118,14 +118,14 @@ fn what_kafka_refuses_is_refused_with_file_and_line() {
     }
     let old = Answers { kafka: Some(Version::parse("2.8.1", AnyKafka::parse).unwrap()), ..Answers::default() };
     let errors = import(&[SHIPPED], &old).unwrap_err();
-    assert_eq!(errors, ["n1:1: KRaft mode is known of releases from 3.6 on, and Kafka 2.8.1 is to run"]);
+    assert_eq!(errors, ["n1:1: KRaft mode is simulated for Kafka 3.6 and later, not for 2.8.1"]);
     let new = Answers { kafka: Some(Version::parse("4.0", AnyKafka::parse).unwrap()), ..Answers::default() };
     let errors = import(&["broker.id=1\nzookeeper.connect=zk1\n"], &new).unwrap_err();
-    assert_eq!(errors, ["n1:2: Kafka 4.0.2 works without ZooKeeper only"]);
+    assert_eq!(errors, ["n1:2: Kafka 4.0.2 does not support ZooKeeper mode"]);
 }
 
 #[test]
-fn options_of_the_quorum_are_everybodys() {
+fn quorum_properties_apply_to_all_nodes() {
     let text =
         format!("{SHIPPED}broker.session.timeout.ms=6000\ncontroller.quorum.fetch.timeout.ms=1000\nunknown.option=1\n");
     let kafka = Some(Version::parse("3.6.2", AnyKafka::parse).unwrap());
@@ -133,7 +133,7 @@ fn options_of_the_quorum_are_everybodys() {
     let imported = import(&[&text], &answers).unwrap();
     let quorum = imported.cluster.kafka.quorum.as_ref().unwrap();
     assert_eq!((quorum.config.session_timeout_ms, quorum.config.fetch_timeout_ms), (6_000, 1_000));
-    // Nobody lists the controllers: a copy of a node is one as well.
+    // No file lists the voters, so each copy of the node is a controller too.
     assert_eq!((quorum.controllers.len(), imported.topology.sites.len()), (4, 2));
     assert_eq!(imported.cluster.kafka.version, "3.6.2");
     let options: Vec<&str> = imported.not_modelled.iter().map(|found| found.option.as_str()).collect();

@@ -1,4 +1,4 @@
-//! Kubernetes manifests: the containers of stateful sets and deployments, and the config maps that configure them.
+//! Imports Kubernetes manifests: the containers of StatefulSets and Deployments, and their ConfigMaps.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,7 +16,7 @@ use super::variables::{self, Variables};
 use super::{Beside, Findings, Kind, Place, command, resources};
 use crate::yaml::node::Node;
 
-/// How long a text may become by the variables that it refers to, and the name of one be.
+/// Maximum length of a text after variable expansion, and of a variable name.
 const MAX_LENGTH: usize = 100_000;
 const MAX_NAME: usize = 256;
 
@@ -30,7 +30,7 @@ pub(super) fn is_workload(document: &Node) -> bool {
     }) && document.text("apiVersion").is_some()
 }
 
-/// The brokers and the ZooKeeper servers among the containers of all documents.
+/// Returns the brokers and ZooKeeper servers among the containers of all documents.
 pub(super) fn read(
     documents: &[Document<'_>],
     own: &[File<'_>],
@@ -67,7 +67,7 @@ pub(super) fn read(
                 mounted: maps.mounted(pod, findings),
                 missing: maps.missing(pod).map(str::to_owned),
                 replicas,
-                // A daemon set has as many pods as there are nodes for it.
+                // A DaemonSet has one pod per eligible node.
                 is_counted: node.text("kind") != Some("DaemonSet"),
                 on_host: false,
                 constraints: Constraints::read(document.file, pod, &fields),
@@ -98,7 +98,7 @@ pub(super) fn read(
     sources(&containers, &BTreeMap::new(), findings)
 }
 
-/// The files of which config maps were made that stand in no manifest, such as `config/server.properties`.
+/// Finds the source files, such as `config/server.properties`, of ConfigMaps that are in no manifest.
 fn made_by_hand(containers: &[Container], beside: Beside<'_>, findings: &mut Findings) -> Vec<(String, String)> {
     let mut made = Vec::new();
     for (of, names) in
@@ -111,19 +111,20 @@ fn made_by_hand(containers: &[Container], beside: Beside<'_>, findings: &mut Fin
         let mut paths = folders.iter().flat_map(|folder| names.iter().map(move |name| format!("{folder}{name}")));
         let Some((path, text)) = paths.find_map(|path| beside(&path).map(|text| (path, text))) else { continue };
         let place = Place { file: &container.file, line: container.line };
-        findings.assume(place, format!("the config map `{map}` is made of `{path}` beside it"));
+        findings.assume(place, format!("the ConfigMap `{map}` is built from `{path}`"));
         made.push((beside_of(&container.file, &path), text));
     }
     made
 }
 
-/// What a workload says of its pods; it may be one itself.
+/// Returns a workload's pod spec. The workload may itself be a Pod.
 fn pod_of(workload: &Node) -> &Node {
     let spec = workload.get("spec").unwrap_or(workload);
     spec.get("template").and_then(|template| template.get("spec")).unwrap_or(spec)
 }
 
-/// The variables of `env`, and before them those of `envFrom`. What Kubernetes fills in is a placeholder.
+/// Returns the variables from `envFrom`, followed by those from `env`. Values that Kubernetes supplies become
+/// placeholders.
 fn environment(container: &Node, maps: &ConfigMaps) -> Vec<(String, String, usize)> {
     let mut variables: Vec<(String, String, usize)> = Vec::new();
     for from in items(container, "envFrom") {
@@ -147,7 +148,7 @@ fn environment(container: &Node, maps: &ConfigMaps) -> Vec<(String, String, usiz
     variables
 }
 
-/// The text with its references to variables, `$(NAME)`, as Kubernetes fills them in. Those that nobody sets stay.
+/// Expands `$(NAME)` references as Kubernetes does. Undefined references stay unchanged.
 fn referred(text: &str, variables: &Variables) -> String {
     let (mut filled, mut rest) = (String::new(), text);
     while let Some((before, after)) = rest.split_once("$(") {

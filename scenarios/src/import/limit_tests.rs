@@ -5,7 +5,7 @@ use super::{Answers, Files, Kind, clusters, kind};
 const TEMPLATE: &str = "broker.id={{ id }}\nzookeeper.connect=zk:2181\n";
 const INVENTORY: (&str, &str) = ("hosts.ini", "[kafka]\nk1\n");
 
-/// Imports `files`, next to which `others` lie. Returns the number of brokers and the remarks on limits.
+/// Imports `files`, with `others` next to them. Returns the number of brokers and the remarks on limits.
 fn imported(files: &[(&str, &str)], others: &[(&str, &str)]) -> (usize, Vec<String>) {
     let of = |wanted| -> Vec<(&str, &str)> {
         files.iter().copied().filter(|(file, text)| kind(file, text) == Some(wanted)).collect()

@@ -1,8 +1,8 @@
-//! Listeners with which Kafka would not start.
+//! Tests for listener configurations with which Kafka would not start.
 
 use super::{Answers, Files, clusters};
 
-/// What is told of one file, which runs all the same.
+/// Returns the start-up warnings for a cluster, which is imported regardless.
 fn told(files: &Files<'_>) -> Vec<String> {
     let imported = clusters(files, &|_| None, &Answers::default()).unwrap();
     let remarks = imported.clusters[0].1.remarks();
@@ -13,7 +13,7 @@ fn told(files: &Files<'_>) -> Vec<String> {
 }
 
 #[test]
-fn what_kafka_refuses_of_listeners_is_told_first() {
+fn invalid_listeners_are_reported_first() {
     let (zookeeper, voters) = ("broker.id=1\nzookeeper.connect=z", "node.id=1\ncontroller.quorum.voters=1@a:9093");
     let both = "process.roles=broker,controller\ncontroller.listener.names=C";
     for (lines, rest, expected) in [
@@ -27,19 +27,19 @@ fn what_kafka_refuses_of_listeners_is_told_first() {
         (
             "listener.security.protocol.map=PLAINTEXT:TLS",
             zookeeper,
-            "f:1: `listener.security.protocol.map`: `TLS` is none",
+            "f:1: `listener.security.protocol.map`: `TLS` is not one of",
         ),
         (
             "\nadvertised.listeners=PLAINTEXT://a:1,SSL://a:2",
             zookeeper,
-            "f:2: SSL is advertised, and is none of `listeners`",
+            "f:2: SSL is advertised but is not in `listeners`",
         ),
-        ("listeners=SSL://a:1", zookeeper, "f:1: brokers reach each other by PLAINTEXT, which is not advertised"),
+        ("listeners=SSL://a:1", zookeeper, "f:1: the inter-broker listener PLAINTEXT is not advertised"),
         ("listeners=SSL://a:1\nsecurity.inter.broker.protocol=SSL", zookeeper, ""),
         ("security.inter.broker.protocol=SSL\ninter.broker.listener.name=SSL", zookeeper, "f:1: only one of"),
         ("listeners=${ALL}\nadvertised.listeners=PLAINTEXT://a:1,SSL://a:2", zookeeper, ""),
         ("process.roles=broker,controller", voters, "f:1: `controller.listener.names` is missing"),
-        (&format!("listeners=PLAINTEXT://a:1\n{both}"), voters, "f:1: C of `controller.listener.names` is none"),
+        (&format!("listeners=PLAINTEXT://a:1\n{both}"), voters, "f:1: C is in `controller.listener.names` but not in"),
         (&format!("listeners=PLAINTEXT://a:1,C://a:9093\n{both}"), voters, ""),
         (
             &format!("listeners=PLAINTEXT://a:1,SSL://a:2,C://a:9093\n{both}"),
@@ -54,7 +54,7 @@ fn what_kafka_refuses_of_listeners_is_told_first() {
 }
 
 #[test]
-fn what_an_image_may_complete_is_not_told() {
+fn settings_that_an_image_may_add_are_not_reported() {
     for (image, more, expected) in [
         ("confluentinc/cp-kafka:7.4.0", "", 1),
         ("confluentinc/cp-kafka:7.4.0", ", KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'PLAINTEXT:PLAINTEXT,OUT:SSL'", 0),

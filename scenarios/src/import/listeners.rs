@@ -1,23 +1,23 @@
-//! What Kafka refuses of a node's listeners (`KafkaConfig.validateValues`, `CoreUtils.listenerListToEndPoints`).
+//! Validates a node's listeners as Kafka does (`KafkaConfig.validateValues`, `CoreUtils.listenerListToEndPoints`).
 //!
-//! The model has no listeners, and images and scripts often complete them at the start. So this is told and stops nothing, and only
-//! what is certain is told.
+//! The model has no listeners, and images and scripts often complete them at start-up. Problems are therefore warnings,
+//! and only certain ones are reported.
 
 use super::address::split_host;
 use super::source::{Source, is_open};
 use super::{Findings, kraft};
 
-/// How much of what a process reads at its start stands in its source.
+/// How completely a source determines the configuration that the process starts with.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Known {
-    /// Any option may be written anew.
+    /// Any property may be overwritten.
     #[default]
     Roughly,
-    /// What stands there stays, and more may be added.
+    /// The given properties stay, but others may be added.
     Partly,
-    /// Nothing is added but `listeners`, after those that are advertised: Confluent's images.
+    /// Only `listeners` may be added, derived from the advertised listeners (Confluent's images).
     ButListeners,
-    /// Kafka's defaults hold for all else.
+    /// Complete: Kafka's defaults apply to everything else.
     Wholly,
 }
 
@@ -29,7 +29,7 @@ const PROTOCOL: &str = "security.inter.broker.protocol";
 const OF_CONTROLLERS: &str = "controller.listener.names";
 const PROTOCOLS: [&str; 4] = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
 
-/// The option at which Kafka stops, and why.
+/// The property that stops Kafka from starting, and the reason.
 type Refusal = (&'static str, String);
 
 #[derive(Clone)]
@@ -39,7 +39,7 @@ struct Listener {
     port: u16,
 }
 
-/// A node's options. Each is `None` where nobody knows what the node will have.
+/// A node's listener properties. Each is `None` if its value at start-up is unknown.
 struct Node<'a> {
     source: &'a Source,
     listeners: Option<Vec<Listener>>,
@@ -49,7 +49,7 @@ struct Node<'a> {
     is_controller: bool,
 }
 
-/// Tells the first thing for which Kafka would not start.
+/// Reports the first problem that would stop Kafka from starting.
 pub(super) fn check(source: &Source, findings: &mut Findings) {
     if source.known == Known::Roughly || source.option("process.roles").is_some_and(|roles| is_open(&roles.value)) {
         return;
@@ -69,7 +69,7 @@ fn parts(list: &str) -> impl Iterator<Item = &str> {
     list.split(',').map(str::trim).filter(|part| !part.is_empty())
 }
 
-/// A list whose names and ports are known; a deployment may still fill in hosts.
+/// Parses a listener list whose names and ports are known. Hosts may still be placeholders.
 fn read(source: &Source, key: &str) -> Option<Vec<Listener>> {
     let listener = |text: &str| {
         let (name, address) = text.split_once("://")?;
@@ -96,7 +96,7 @@ impl<'a> Node<'a> {
         if node.lacks(LISTENERS) && source.known == Known::Wholly {
             node.listeners = Some(vec![Listener { name: PROTOCOLS[0].to_owned(), host: String::new(), port: 9092 }]);
         }
-        // Before 3.0 these stand in for `advertised.listeners`.
+        // Before 3.0 these can replace `advertised.listeners`.
         if [ADVERTISED, "advertised.host.name", "advertised.port"].iter().all(|key| node.lacks(key)) {
             let own = |(all, others): (&Vec<Listener>, &Vec<String>)| {
                 all.iter().filter(|it| !others.contains(&it.name)).cloned().collect()
@@ -106,12 +106,12 @@ impl<'a> Node<'a> {
         node
     }
 
-    /// Whether the node is known to start without an option.
+    /// Whether the property is known to be unset at start-up.
     fn lacks(&self, key: &str) -> bool {
         self.source.known != Known::Partly && self.source.option(key).is_none()
     }
 
-    /// The option that says what is advertised.
+    /// Returns the property that determines the advertised listeners.
     fn advertising(&self) -> &'static str {
         if self.source.option(ADVERTISED).is_some() { ADVERTISED } else { LISTENERS }
     }
@@ -127,7 +127,8 @@ impl<'a> Node<'a> {
             let mut pairs =
                 list.iter().enumerate().flat_map(|(at, one)| list[..at].iter().map(move |other| (other, one)));
             pairs.find_map(|(a, b)| {
-                // Later releases let an address of IPv4 and one of IPv6 share a port, and advertised listeners any.
+                // Later versions let an IPv4 and an IPv6 listener share a port. Advertised listeners may always share
+                // one.
                 let may_share = key != LISTENERS || a.port == 0 || [a, b].iter().any(|it| it.host.contains(':'));
                 if a.name == b.name {
                     Some((key, format!("`{key}` has two listeners called {}", a.name)))
@@ -149,7 +150,7 @@ impl<'a> Node<'a> {
             for entry in parts(self.source.value(MAP)?) {
                 let (name, protocol) = entry.rsplit_once(':')?;
                 if !PROTOCOLS.contains(&protocol.trim().to_uppercase().as_str()) {
-                    return Some((MAP, format!("`{MAP}`: `{protocol}` is none of {}", PROTOCOLS.join(", "))));
+                    return Some((MAP, format!("`{MAP}`: `{protocol}` is not one of {}", PROTOCOLS.join(", "))));
                 }
                 mapped.push(name.trim().to_uppercase());
             }
@@ -167,20 +168,19 @@ impl<'a> Node<'a> {
     fn of_controllers(&self) -> Option<Refusal> {
         let controllers = self.controllers.as_ref().filter(|_| kraft::is_kraft(self.source))?;
         if controllers.is_empty() {
-            return Some((
-                "process.roles",
-                format!("`{OF_CONTROLLERS}` is missing, which every node of KRaft mode needs"),
-            ));
+            return Some(("process.roles", format!("`{OF_CONTROLLERS}` is missing; every KRaft node requires it")));
         }
         let listeners = names(self.listeners.as_ref()?);
         let wrong = controllers.iter().find(|name| listeners.contains(&name.as_str()) != self.is_controller);
         let cause = match (wrong, listeners.iter().find(|name| !controllers.iter().any(|own| own == *name))) {
             (Some(name), _) if self.is_controller => {
-                format!("{name} of `{OF_CONTROLLERS}` is none of `listeners`: {}", listeners.join(", "))
+                format!("{name} is in `{OF_CONTROLLERS}` but not in `listeners`: {}", listeners.join(", "))
             }
-            (Some(name), _) => format!("the node is no controller, and `listeners` has {name} of `{OF_CONTROLLERS}`"),
+            (Some(name), _) => {
+                format!("the node is not a controller, but {name} is in both `listeners` and `{OF_CONTROLLERS}`")
+            }
             (None, Some(name)) if !self.is_broker => {
-                format!("the node is no broker, and {name} of `listeners` is not in `{OF_CONTROLLERS}`")
+                format!("the node is not a broker, but its listener {name} is not in `{OF_CONTROLLERS}`")
             }
             (None, _) => return None,
         };
@@ -198,19 +198,20 @@ impl<'a> Node<'a> {
             own.or((self.lacks(OF_BROKERS) && self.lacks(PROTOCOL)).then_some(PROTOCOLS[0])).map(str::to_uppercase);
         if let Some(own) = own.filter(|own| !advertised.contains(&own.as_str())) {
             let cause = format!(
-                "brokers reach each other by {own}, which is not advertised; `{OF_BROKERS}` can name another one"
+                "the inter-broker listener {own} is not advertised; advertise it or select another with \
+                 `{OF_BROKERS}`"
             );
             return Some((key, cause));
         }
         let listeners = names(self.listeners.as_ref()?);
         let is_of_controllers = |name: &str| self.controllers.iter().flatten().any(|own| own == name);
         let stranger = advertised.into_iter().find(|name| !listeners.contains(name) && !is_of_controllers(name))?;
-        Some((key, format!("{stranger} is advertised, and is none of `listeners`: {}", listeners.join(", "))))
+        Some((key, format!("{stranger} is advertised but is not in `listeners`: {}", listeners.join(", "))))
     }
 
     fn routable(&self) -> Option<Refusal> {
         let (key, listener) = (self.advertising(), self.advertised.as_ref()?.iter().find(|it| it.host == "0.0.0.0")?);
-        let hint = if key == LISTENERS { ", for want of `advertised.listeners`" } else { "" };
-        Some((key, format!("{} is advertised at 0.0.0.0, which nobody can dial{hint}", listener.name)))
+        let hint = if key == LISTENERS { ", because `advertised.listeners` is not set" } else { "" };
+        Some((key, format!("{} is advertised at 0.0.0.0, which is not routable{hint}", listener.name)))
     }
 }

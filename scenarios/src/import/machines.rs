@@ -1,4 +1,4 @@
-//! Which machines brokers and ZooKeeper servers run on, as far as their files tell.
+//! Infers the hosts of brokers and ZooKeeper servers from their files.
 
 use std::collections::BTreeSet;
 
@@ -7,10 +7,10 @@ use super::address::{is_local, is_same};
 use super::brokers::BrokerFile;
 use super::zoo_cfg::ZooCfg;
 
-/// The machine of a tutorial, on which everything runs.
+/// The single host of a tutorial set-up.
 const LOCALHOST: &str = "localhost";
 
-/// The name of each broker's machine.
+/// Returns each broker's host name.
 pub(super) fn of_brokers(brokers: &[BrokerFile], zoo: &ZooCfg, findings: &mut Findings) -> Vec<String> {
     let named = |broker: &BrokerFile| {
         let host =
@@ -24,7 +24,7 @@ pub(super) fn of_brokers(brokers: &[BrokerFile], zoo: &ZooCfg, findings: &mut Fi
         return brokers.iter().map(|broker| named(broker).unwrap_or_else(|| LOCALHOST.to_owned())).collect();
     }
     if let Some(beside) = beside_zookeeper(brokers, zoo, &named) {
-        let text = format!("each broker runs on the machine of a {}, in the order of their ids", zoo.called);
+        let text = format!("each broker shares a host with a {}, in the order of their ids", zoo.called);
         findings.assume(place, text);
         return beside;
     }
@@ -32,7 +32,7 @@ pub(super) fn of_brokers(brokers: &[BrokerFile], zoo: &ZooCfg, findings: &mut Fi
     let names: Vec<String> = unnamed.iter().map(|broker| format!("`{}`", own(broker))).collect();
     let text = match names.join(", ") {
         names if unnamed.len() == brokers.len() => {
-            format!("no listener names a host; the brokers' hosts are called {names}")
+            format!("no listener specifies a host; the brokers' hosts are called {names}")
         }
         names => format!("the hosts of the other brokers are called {names}"),
     };
@@ -40,7 +40,7 @@ pub(super) fn of_brokers(brokers: &[BrokerFile], zoo: &ZooCfg, findings: &mut Fi
     brokers.iter().map(|broker| named(broker).unwrap_or_else(|| own(broker))).collect()
 }
 
-/// The name of each ZooKeeper server's machine.
+/// Returns each ZooKeeper server's host name.
 pub(super) fn of_servers(zoo: &ZooCfg, brokers: &[String], findings: &mut Findings) -> Vec<String> {
     let is_one_machine = zoo.servers.len() == 1 || brokers.iter().all(|name| *name == brokers[0]);
     let alone = brokers.first().filter(|_| is_one_machine && !brokers.iter().any(|name| is_local(name)));
@@ -51,8 +51,8 @@ pub(super) fn of_servers(zoo: &ZooCfg, brokers: &[String], findings: &mut Findin
     zoo.servers.iter().map(|s| if is_local(&s.host) { local.clone() } else { s.host.clone() }).collect()
 }
 
-/// The machines of an ensemble with a broker on each: all brokers look for ZooKeeper on their own machine, or those that name one
-/// name a server's.
+/// Returns the servers' hosts if each also runs a broker. That is assumed if all brokers connect to ZooKeeper on
+/// `localhost`, or if all brokers with a known host are on a server's host.
 fn beside_zookeeper(
     brokers: &[BrokerFile],
     zoo: &ZooCfg,
@@ -73,8 +73,8 @@ fn beside_zookeeper(
     (some_named || brokers.iter().all(is_beside)).then_some(machines)
 }
 
-/// Brokers that say no more than `localhost` share a machine if their ports let them, and in any case if that is where all of them
-/// find ZooKeeper: on machines of their own they would be no cluster.
+/// Whether brokers known only as `localhost` share one host. They do if their ports differ, or if ZooKeeper is on
+/// `localhost` for all of them, since on separate hosts they would not form a cluster.
 fn share_a_machine(brokers: &[&BrokerFile], zoo: &ZooCfg) -> bool {
     let ports: BTreeSet<u16> = brokers.iter().map(|broker| broker.endpoint.port).collect();
     let racks: BTreeSet<_> = brokers.iter().map(|broker| broker.config.rack.as_ref().map(|rack| &rack.0)).collect();
@@ -88,7 +88,8 @@ fn is_beside_zookeeper(broker: &BrokerFile) -> bool {
     !broker.connect.is_empty() && broker.connect.iter().all(|endpoint| is_local(&endpoint.host))
 }
 
-/// Kafka lets no two brokers register one endpoint: where files name one twice, the deployment changes it.
+/// Whether the broker is the first to use its endpoint. Kafka rejects duplicate endpoints, so the deployment must be
+/// changing the others.
 fn has_own_endpoint(broker: &BrokerFile, brokers: &[BrokerFile]) -> bool {
     let first = brokers.iter().find(|other| other.endpoint == broker.endpoint);
     first.is_some_and(|first| first.config.broker_id == broker.config.broker_id)

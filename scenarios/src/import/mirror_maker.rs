@@ -1,7 +1,7 @@
-//! `connect-mirror-maker.properties`: clusters by their aliases, and what is copied from which into which.
+//! Imports `connect-mirror-maker.properties`: the cluster aliases and the flows between them.
 //!
-//! The brokers of a cluster are those whose files name one of its `bootstrap.servers`, with all that use the same ZooKeeper. Of a cluster
-//! without files no more is known than where it is reached.
+//! A cluster consists of the brokers whose files match one of its `bootstrap.servers`, plus all brokers that use the
+//! same ZooKeeper. For a cluster without broker files, only its address is known.
 
 mod options;
 
@@ -17,33 +17,33 @@ use crate::mirror::{LagBound, Mirror};
 use crate::scenario::Scenario;
 use crate::topology::{Clock, Disk, Host, SiteId};
 
-/// Between clusters, where nothing is said: as between the sites of one.
+/// Default latency between clusters, the same as between the sites of one cluster.
 pub(super) const BETWEEN: Span = Span::from_ms(15);
-/// Brokers behind a single name, which then is that of a load balancer.
+/// Number of brokers assumed behind a single bootstrap address, which is probably a load balancer.
 const UNKNOWN_BROKERS: usize = 3;
 
-/// A cluster as the file names it.
+/// A cluster as declared in the file.
 #[derive(Debug)]
 struct Named {
     alias: String,
-    /// The alias as a scenario can say it.
+    /// The alias converted to a valid scenario name.
     name: String,
     /// `host:port`.
     bootstrap: Vec<String>,
-    /// Its number among all clusters.
+    /// Index among all imported clusters.
     part: usize,
 }
 
-/// What the file says, and which clusters it means.
+/// A MirrorMaker file with its aliases resolved to clusters.
 #[derive(Debug)]
 pub(super) struct Flows {
     source: Source,
     clusters: Vec<Named>,
-    /// Whether the user has named the file: then it is an error if nothing can be copied.
+    /// Whether the user passed the file explicitly. If so, having no working flow is an error.
     is_told: bool,
 }
 
-/// Whether a file names a broker of these clusters.
+/// Whether the file refers to any of these clusters.
 pub(super) fn names_any(source: &Source, own: &[(String, Group)]) -> bool {
     let clusters = clusters(source, &mut Findings::default());
     let is_named = |(name, group): &(String, Group)| {
@@ -54,7 +54,7 @@ pub(super) fn names_any(source: &Source, own: &[(String, Group)]) -> bool {
     clusters.is_empty() || own.iter().any(is_named)
 }
 
-/// Finds the clusters that a file names among `own`, and puts them behind `parts`, in its order and by its names.
+/// Finds the file's clusters in `own` and appends them to `parts`, in the file's order and under its aliases.
 pub(super) fn placed(
     source: Source,
     is_told: bool,
@@ -76,7 +76,7 @@ pub(super) fn placed(
             |group: &Option<Group>| group.as_ref().is_some_and(|group| is_reached(group, &cluster.bootstrap));
         if let Some(same) = found.iter().position(is_there) {
             let key = format!("{}.bootstrap.servers", cluster.alias);
-            let message = format!("`{key}` leads to the same cluster as that of {}", aliases[same]);
+            let message = format!("`{key}` points to the same cluster as {}", aliases[same]);
             findings.error(source.place(&key), message);
             found.push(None);
             continue;
@@ -92,13 +92,13 @@ pub(super) fn placed(
         found.push(Some(mine.into_iter().fold(Group::default(), join)));
     }
     let is_open = |group: &Option<Group>| group.as_ref().is_some_and(|group| group.brokers.is_empty());
-    // On one machine under several names, ports tell clusters apart.
+    // If one machine has several names, ports distinguish the clusters.
     if own.len() > 1 && found.iter().filter(|group| is_open(group)).count() == own.len() {
         for (cluster, found) in clusters.iter().zip(&mut found).filter(|(_, group)| is_open(group)) {
             let there = |(_, group): &(String, Group)| shares_port(group, &cluster.bootstrap);
             if let (Some(at), 1) = (own.iter().position(there), own.iter().filter(|one| there(one)).count()) {
                 let key = format!("{}.bootstrap.servers", cluster.alias);
-                findings.assume(source.place(&key), format!("cluster {} is the one with that port", cluster.alias));
+                findings.assume(source.place(&key), format!("cluster {} is matched by its port", cluster.alias));
                 *found = Some(own.remove(at).1);
             }
         }
@@ -125,7 +125,7 @@ pub(super) fn placed(
     Flows { source, clusters, is_told }
 }
 
-/// `clusters`, each with its `bootstrap.servers`.
+/// Parses `clusters` and each cluster's `bootstrap.servers`.
 fn clusters(source: &Source, findings: &mut Findings) -> Vec<Named> {
     let Some(list) = source.value("clusters") else {
         findings.error(source.place("clusters"), "`clusters` is missing: expected names, such as `clusters = A, B`");
@@ -138,10 +138,13 @@ fn clusters(source: &Source, findings: &mut Findings) -> Vec<Named> {
     for alias in words(list) {
         let key = format!("{alias}.bootstrap.servers");
         let Some(property) = source.option(&key).filter(|property| !property.value.trim().is_empty()) else {
-            findings.error(source.place("clusters"), format!("`{key}` is missing: where is cluster {alias}?"));
+            findings.error(
+                source.place("clusters"),
+                format!("`{key}` is missing: expected the address of cluster {alias}"),
+            );
             continue;
         };
-        // A deployment may fill them in: then no name is known.
+        // If the value is a placeholder, no host is known.
         let servers = source.value(&key).map(words).unwrap_or_default();
         let is_address = |server: &String| server.chars().all(|c| c.is_alphanumeric() || ".-_:[]%/".contains(c));
         if let Some(wrong) = servers.iter().find(|server| !is_address(server)) {
@@ -155,13 +158,13 @@ fn clusters(source: &Source, findings: &mut Findings) -> Vec<Named> {
     clusters
 }
 
-/// An alias as a scenario can name a cluster.
+/// Converts an alias to a valid cluster name.
 fn as_name(alias: &str) -> String {
     let plain = |c: char| if c.is_ascii_alphanumeric() { c.to_ascii_lowercase() } else { '-' };
     alias.chars().take(32).map(plain).collect()
 }
 
-/// The brokers of a cluster of which no more is known than where it is reached: those that are named, with defaults.
+/// Creates brokers with default settings for a cluster of which only the bootstrap servers are known.
 fn unknown(source: &Source, cluster: &Named, findings: &mut Findings) -> Vec<Source> {
     let servers: Vec<String> = match &cluster.bootstrap[..] {
         [] => (1..=UNKNOWN_BROKERS).map(|number| format!("{number}.{}:9092", cluster.name)).collect(),
@@ -188,7 +191,7 @@ fn unknown(source: &Source, cluster: &Named, findings: &mut Findings) -> Vec<Sou
 }
 
 impl Flows {
-    /// The flows that are enabled, each with a worker beside its target.
+    /// Returns the enabled flows, each with a worker in its target's site.
     pub(super) fn mirrors(&self, scenario: &mut Scenario, findings: &mut Findings) -> Vec<Mirror> {
         let mut found = Findings::default();
         let mirrors = self.enabled(scenario, &mut found);
@@ -223,13 +226,14 @@ impl Flows {
         file.report_unread(findings);
         if mirrors.is_empty() && findings.errors.is_empty() {
             let example = format!("{}->{}.enabled = true", aliases[0], aliases[1]);
-            findings.error(source.place("clusters"), format!("nothing is copied; expected a line such as `{example}`"));
+            findings
+                .error(source.place("clusters"), format!("no flow is enabled; expected a line such as `{example}`"));
         }
         mirrors
     }
 }
 
-/// A host for a worker beside the brokers that it writes to.
+/// Returns the worker host for target cluster `to`, creating it in that cluster's site if necessary.
 pub(super) fn worker_host(scenario: &mut Scenario, to: ClusterId, findings: &mut Findings, source: &Source) -> HostId {
     let target = scenario.seen_from(to);
     let site = target
@@ -258,7 +262,7 @@ pub(super) fn worker_host(scenario: &mut Scenario, to: ClusterId, findings: &mut
     HostId(scenario.topology.hosts.len() as u16 - 1)
 }
 
-/// Copies that no broker would take.
+/// Reports settings with which the target's brokers would reject the flow.
 pub(super) fn check(source: &Source, scenario: &Scenario, mirror: &Mirror, findings: &mut Findings) {
     let brokers = scenario.seen_from(mirror.to).cluster.kafka.brokers;
     let factor = u32::from(mirror.config.connect.replication_factor);
@@ -267,7 +271,8 @@ pub(super) fn check(source: &Source, scenario: &Scenario, mirror: &Mirror, findi
     if offsets as usize > brokers.len() {
         let count = brokers.len();
         let message = format!(
-            "`offsets.topic.replication.factor` is {offsets}, but cluster {name} has {count} brokers: no worker could join its group"
+            "`offsets.topic.replication.factor` is {offsets}, but cluster {name} has a broker count of {count}: \
+             no worker could join its group"
         );
         findings.error(source.place("clusters"), message);
     }
@@ -276,7 +281,8 @@ pub(super) fn check(source: &Source, scenario: &Scenario, mirror: &Mirror, findi
         findings.error(source.place("replication.factor"), message);
     } else if let Some(least) = scenario.unreachable_min_isr(mirror) {
         let message = format!(
-            "`replication.factor` is {factor}, and `min.insync.replicas` of cluster {name} is {least}: before Kafka 3.7 nothing could be written to the copies"
+            "`replication.factor` is {factor}, but cluster {name} has `min.insync.replicas` {least}: before \
+             Kafka 3.7 nothing could be written to the remote topics"
         );
         findings.error(source.place("replication.factor"), message);
     }

@@ -1,4 +1,4 @@
-//! MirrorMaker's own file, as people have it.
+//! Tests for importing `mm2.properties`.
 
 use models::id::ClusterId;
 use models::kafka::connect::MirrorConfig;
@@ -7,7 +7,7 @@ use super::answers::{AnyKafka, Version};
 use super::{Answers, Files, clusters};
 use crate::scenario::Scenario;
 
-/// As the documentation of Kafka has it, with a second line of comments and a filter.
+/// The example from Kafka's documentation, with an extra comment line and a filter.
 const MM2: &str = "# specify any number of cluster aliases\nclusters = A, B\n\nA.bootstrap.servers = a1.example.com:9092, a2.example.com:9092, a3.example.com:9092\n\
                    B.bootstrap.servers = b1.example.com:9092, b2.example.com:9092\n\nA->B.enabled = true\nA->B.topics = foo-.*\nB->A.enabled = false\n\
                    replication.factor=2\ntasks.max = 4\nA.consumer.fetch.max.bytes = 1000000\nA->B.tasks.max = 6\nconfig.storage.replication.factor=1\n";
@@ -48,7 +48,7 @@ fn ports_tell_the_clusters_of_one_machine_apart() {
     let (scenario, remarks) = read(text, &[("one", &broker(3)), ("other", &broker(2))]).unwrap();
     let brokers = |id| scenario.seen_from(id).cluster.kafka.brokers.len();
     assert_eq!([ClusterId(0), ClusterId(1)].map(brokers), [1, 1]);
-    assert!(remarks.iter().any(|remark| remark.contains("cluster A is the one with that port")), "{remarks:?}");
+    assert!(remarks.iter().any(|remark| remark.contains("cluster A is matched by its port")), "{remarks:?}");
 }
 
 #[test]
@@ -59,7 +59,7 @@ fn brokers_belong_to_the_cluster_that_names_them() {
              offsets.topic.replication.factor=1\n"
         )
     };
-    // The second broker of B is named by nobody, but uses the same ZooKeeper.
+    // No file lists B's second broker, but it uses the same ZooKeeper.
     let texts =
         [broker(1, "a1.example.com", "zk-a"), broker(1, "b1.example.com", "zk-b"), broker(2, "b9.example.com", "zk-b")];
     let files = [("a1", texts[0].as_str()), ("b1", texts[1].as_str()), ("b9", texts[2].as_str())];
@@ -68,16 +68,16 @@ fn brokers_belong_to_the_cluster_that_names_them() {
     assert_eq!([ClusterId(0), ClusterId(1)].map(brokers), [1, 2]);
     let stranger = broker(3, "c1.example.com", "zk-c");
     let errors = read(MM2, &[("c1", &stranger)]).unwrap_err();
-    assert!(errors[0].contains("names this broker"), "{errors:?}");
+    assert!(errors[0].contains("refers to this broker"), "{errors:?}");
 }
 
 #[test]
-fn what_is_wrong_is_told_with_its_line() {
+fn errors_are_reported_with_their_line() {
     let cases = [
         ("", "`clusters` is missing"),
         ("clusters = A\nA.bootstrap.servers = a:9092\n", "expected two clusters or more"),
         ("clusters = A, B\nA.bootstrap.servers = a:9092\n", "`B.bootstrap.servers` is missing"),
-        (&MM2.replace("A->B.enabled = true", ""), "nothing is copied; expected a line such as `A->B.enabled = true`"),
+        (&MM2.replace("A->B.enabled = true", ""), "no flow is enabled; expected a line such as `A->B.enabled = true`"),
         (
             &MM2.replace("replication.factor=2", "replication.factor=3"),
             "`replication.factor` is 3, but cluster b has 2 brokers",

@@ -1,7 +1,7 @@
-//! An operator's own files: `server.properties` of each broker and the ensemble's `zoo.cfg`.
+//! Imports a cluster from its configuration files, such as each broker's `server.properties` and `zoo.cfg`.
 //!
-//! Options that the model knows are applied, a wrong value is an error as it is for the real system, and the rest is listed
-//! as not modelled, so that nobody believes that it had an effect.
+//! Simulated properties are applied, and an invalid value is an error as it is in the real system. All other properties
+//! are listed as not simulated, so that users do not assume they had an effect.
 
 mod accepted;
 mod address;
@@ -94,42 +94,42 @@ pub use terraform::is_terraform;
 pub use variants::variants;
 use zoo_cfg::ZooCfg;
 
-/// How many ZooKeeper servers there are where no file says it.
+/// Number of ZooKeeper servers to assume if no file specifies it.
 const UNKNOWN_SERVERS: usize = 3;
-/// Most brokers of a cluster; a scenario has no room for more processes.
+/// Maximum number of brokers in a cluster. A scenario cannot hold more processes.
 const MAX_BROKERS: usize = 10_000;
-/// Most containers or pods that one `replicas` field creates.
+/// Maximum number of containers or pods that one `replicas` field creates.
 const MAX_REPLICAS: usize = 1_000;
 
-/// A cluster as files describe it.
+/// A cluster imported from configuration files.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ImportedCluster {
-    /// Sites from `broker.rack`, the hosts that the files name, and assumed links between the sites.
+    /// Sites from `broker.rack`, the hosts in the files, and assumed links between the sites.
     pub topology: Topology,
-    /// Servers and brokers with their settings.
+    /// ZooKeeper servers and brokers with their settings.
     pub cluster: Cluster,
-    /// Options that have no effect here.
+    /// Properties that are ignored because they are not simulated.
     pub not_modelled: Vec<NotModelled>,
-    /// Settings that have no effect here and could change the result of a run.
+    /// Settings that are not simulated and could change the result of a run.
     pub not_simulated: Vec<NotSimulatedAt>,
-    /// What the files do not say and had to be assumed.
+    /// Assumptions about values that the files do not specify.
     pub assumptions: Vec<Assumption>,
-    /// What a real broker would not start with, although the model runs.
+    /// Problems that would stop a real broker from starting but do not affect the simulation.
     pub refusals: Vec<ImportError>,
-    /// What was answered besides.
+    /// The values that the user supplied in addition to the files.
     pub answers: Answers,
 }
 
-/// An option that the model does not know.
+/// A property that is not simulated.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NotModelled {
-    /// The file.
+    /// Path of the file.
     pub file: String,
-    /// The line, from 1.
+    /// Line number, from 1.
     pub line: usize,
-    /// The option.
+    /// Name of the property.
     pub option: String,
-    /// The modelled option that it may have been meant to be: the real systems ignore misspelt options silently.
+    /// The simulated property of which it may be a misspelling. The real systems silently ignore misspelt properties.
     pub nearest: Option<String>,
 }
 
@@ -144,25 +144,25 @@ pub struct NotSimulatedAt {
     pub what: NotSimulated,
 }
 
-/// Something that the files leave open.
+/// An assumption about a value that the files do not specify.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Assumption {
-    /// The file.
+    /// Path of the file.
     pub file: String,
-    /// The line, from 1.
+    /// Line number, from 1.
     pub line: usize,
-    /// What is assumed.
+    /// Description of the assumption.
     pub text: String,
 }
 
-/// One thing that is wrong with the files.
+/// An error in the imported files.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ImportError {
-    /// The file.
+    /// Path of the file.
     pub file: String,
-    /// The line, from 1; the last one for something that is missing.
+    /// Line number, from 1. The last line if a property is missing.
     pub line: usize,
-    /// What is wrong and what would be valid.
+    /// Description of the error and of the valid values.
     pub message: String,
 }
 
@@ -187,18 +187,19 @@ impl fmt::Display for Assumption {
     }
 }
 
-/// Reads a cluster from the files of its brokers and of its ensemble, each given as path (for messages) and text.
+/// Imports a cluster from its broker files and one `zoo.cfg`, each given as path (for messages) and text.
 ///
 /// # Errors
-/// Everything that is wrong with the files.
+/// All errors found in the files.
 pub fn cluster(brokers: &[(&str, &str)], zoo: (&str, &str)) -> Result<ImportedCluster, Vec<ImportError>> {
     files(brokers, &[zoo], &Answers::default())
 }
 
-/// Reads a cluster from the files of its brokers and those of its ensemble: one for all servers, one for each, or none.
+/// Imports a cluster from its broker and ZooKeeper files. There may be one ZooKeeper file for all servers, one per
+/// server, or none.
 ///
 /// # Errors
-/// Everything that is wrong with the files.
+/// All errors found in the files.
 pub fn files(
     brokers: &[(&str, &str)],
     ensemble: &[(&str, &str)],
@@ -212,33 +213,33 @@ pub fn files(
     import(brokers, &ensemble, answers, findings)
 }
 
-/// What a file of an operator configures.
+/// The kind of an imported file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// A broker: `server.properties`.
     Broker,
     /// ZooKeeper servers: `zoo.cfg`, or the file that its `dynamicConfigFile` names.
     Ensemble,
-    /// Producers or consumers: what [`clients`] reads.
+    /// Producers or consumers. See [`clients`].
     Client,
-    /// A whole cluster, or a part of what describes one.
+    /// A description of a whole cluster, or part of one.
     Description,
-    /// What is copied between clusters: `connect-mirror-maker.properties`.
+    /// Flows between clusters: `connect-mirror-maker.properties`.
     MirrorMaker,
-    /// Machines and variables for templates of the files above: an inventory of Ansible, and what belongs to it.
+    /// Hosts and variables for templates of the files above: an Ansible inventory and related files.
     Deployment,
 }
 
-/// Options of programs around Kafka, which have `listeners` and `zookeeper.connect` as brokers do: consumers of old, workers of Kafka
-/// Connect, registries of schemas, proxies.
+/// Properties of companion programs that have `listeners` or `zookeeper.connect` like a broker: old consumers, Kafka
+/// Connect workers, schema registries and proxies.
 const AROUND_KAFKA: &[&str] = &["bootstrap.servers", "group.id", "key.converter", "kafkastore.", "ksql."];
 
-/// Whether a file is YAML, by its name.
+/// Whether a file has a YAML extension.
 pub fn is_yaml(file: &str) -> bool {
     [".yaml", ".yml", ".YAML", ".YML"].iter().any(|end| file.ends_with(end))
 }
 
-/// Whether a script sets up brokers and does no harm to them afterwards: it is a description of a cluster, and no experiment.
+/// Whether a script only sets up brokers and injects no faults, so that it describes a cluster, not an experiment.
 pub fn is_setup(file: &str, script: &str) -> bool {
     match kind(file, script) {
         _ if is_terraform(file) => true,
@@ -252,21 +253,21 @@ pub fn is_setup(file: &str, script: &str) -> bool {
     }
 }
 
-/// Whether a text holds values of a Helm chart that is known here, so that nobody has to fill in its templates.
+/// Whether the text holds values of a supported Helm chart, whose templates therefore need not be rendered.
 pub fn is_values_of_known_chart(text: &str) -> bool {
     node::documents(text).is_ok_and(|documents| documents.iter().any(helm::is_values))
 }
 
-/// What a file configures, by its options and, for YAML, by its name; `None` for other files.
+/// Detects a file's kind from its properties and, for YAML, its name. Returns `None` for unrelated files.
 pub fn kind(file: &str, text: &str) -> Option<Kind> {
     match kind_as_written(file, text) {
-        // The unit of a service that a script writes looks like an inventory.
+        // A systemd unit that a script writes looks like an inventory.
         other @ (None | Some(Kind::Client | Kind::Deployment)) => setup::kind(file, text).or(other),
         known => known,
     }
 }
 
-/// The same without following what a script does.
+/// Like `kind`, but without interpreting scripts.
 fn kind_as_written(file: &str, text: &str) -> Option<Kind> {
     if is_terraform(file) {
         return Some(Kind::Description);
@@ -284,7 +285,7 @@ fn kind_as_written(file: &str, text: &str) -> Option<Kind> {
     kind_of_options(file, text)
 }
 
-/// What a property file configures, or a script that spells one out.
+/// Detects the kind of a property file, or of a script that contains one.
 fn kind_of_options(file: &str, text: &str) -> Option<Kind> {
     let (properties, _) = properties::read(file, &written::as_file(text));
     let has = |keys: &[&str]| properties.iter().any(|property| keys.iter().any(|key| property.key.starts_with(key)));
@@ -292,7 +293,7 @@ fn kind_of_options(file: &str, text: &str) -> Option<Kind> {
     let is_of_tools = || has(&["zookeeper.ssl."]) && properties.iter().all(|it| it.key.starts_with("zookeeper."));
     let is_named =
         |alias: &str| properties.iter().any(|property| property.key == format!("{}.bootstrap.servers", alias.trim()));
-    // ZooKeeper ignores a stray `log.dirs`, and no broker starts without a way to its cluster.
+    // ZooKeeper ignores a stray `log.dirs`, and a broker needs `zookeeper.connect` or `process.roles`.
     let is_of_servers = has(&["dataDir"]) && !has(&["zookeeper.connect", "process.roles"]);
     let clusters = properties.iter().find(|property| property.key == "clusters");
     if clusters.is_some_and(|list| list.value.split([',', ' ']).any(is_named)) {
@@ -306,14 +307,14 @@ fn kind_of_options(file: &str, text: &str) -> Option<Kind> {
     } else if has(&["server.", "dataDir", "clientPort", "tickTime"]) {
         Some(Kind::Ensemble)
     } else if file.contains("server.properties") && jinja::is_template(text) {
-        // All that it says may stand in others, or in variables.
+        // All of its content may come from includes or variables.
         Some(Kind::Broker)
     } else {
         clients::is_of_clients(has).then_some(Kind::Client)
     }
 }
 
-/// The file in which a `zoo.cfg` has its servers, if not in itself.
+/// Returns the `dynamicConfigFile` of a `zoo.cfg`, which lists its servers.
 pub fn dynamic_config_file(zoo_cfg: &str) -> Option<String> {
     let (properties, _) = properties::read("", zoo_cfg);
     properties.into_iter().rev().find(|property| property.key == "dynamicConfigFile").map(|property| property.value)
@@ -324,7 +325,7 @@ pub fn dynamic_config_file(zoo_cfg: &str) -> Option<String> {
 /// [`FILE_MARK`] and the path may precede each.
 pub type Beside<'a> = &'a dyn Fn(&str) -> Option<String>;
 
-/// Makes a cluster of configurations, wherever they were written.
+/// Builds a cluster from parsed configurations of any origin.
 fn import(
     mut brokers: Vec<Source>,
     ensemble: &[Source],
@@ -333,7 +334,7 @@ fn import(
 ) -> Result<ImportedCluster, Vec<ImportError>> {
     if brokers.is_empty() {
         let file = ensemble.first().map_or("", |source| &source.file);
-        findings.error(Place { file, line: 1 }, "no server.properties file is given");
+        findings.error(Place { file, line: 1 }, "no server.properties file was given");
     }
     if answers.kafka.is_none() {
         release::tell_mixed(&brokers, &mut findings);
@@ -357,7 +358,7 @@ fn import(
     if let (Some(release), Some(source)) = (answers.kafka.and_then(Version::release), brokers.first())
         && release.with_zookeeper().is_none()
     {
-        findings.error(source.place("zookeeper.connect"), format!("Kafka {release} works without ZooKeeper only"));
+        findings.error(source.place("zookeeper.connect"), format!("Kafka {release} does not support ZooKeeper mode"));
     }
     let named = brokers.iter().find_map(|source| source.release.clone());
     let release = named.as_ref().map(|named| Version::Release(named.release));
@@ -371,7 +372,7 @@ fn import(
         findings.assume(source.place(""), format!("ZooKeeper {release} with its known bugs"));
     }
     if let Some(source) = ensemble.iter().find(|source| source.option("group.1").is_some()) {
-        let text = "a majority of all ZooKeeper servers is a quorum; groups and weights are not modelled";
+        let text = "any majority of the ZooKeeper servers is a quorum; groups and weights are not simulated";
         findings.assume(source.place("group.1"), text);
     }
     let mut zoo = ZooCfg::read(ensemble, zookeeper, &mut findings);
@@ -392,7 +393,7 @@ fn import(
     findings.finish(topology, cluster, answers)
 }
 
-/// As many brokers as there have to be: one file may stand for all of them.
+/// Adds copies of the last broker until there are enough, since one file may serve for all brokers.
 fn multiply(mut files: Vec<BrokerFile>, zoo: &ZooCfg, wished: Option<u16>, findings: &mut Findings) -> Vec<BrokerFile> {
     let Some(last) = files.last().cloned() else { return files };
     let replicas = BrokerFile::brokers_needed;
@@ -401,7 +402,8 @@ fn multiply(mut files: Vec<BrokerFile>, zoo: &ZooCfg, wished: Option<u16>, findi
     let place = last.source.place("default.replication.factor");
     let count = match wished.map(usize::from) {
         Some(wished) if wished < asked.max(given) => {
-            let message = format!("{wished} brokers are too few for {given} files and {asked} replicas");
+            let message =
+                format!("a broker count of {wished} is too low (broker files: {given}, replication factor: {asked})");
             findings.error(place, message);
             wished
         }
@@ -411,8 +413,8 @@ fn multiply(mut files: Vec<BrokerFile>, zoo: &ZooCfg, wished: Option<u16>, findi
             let in_sync = last.config.min_insync_replicas;
             if in_sync as usize > given && !last.source.caps_min_isr {
                 let message = format!(
-                    "`min.insync.replicas` is {in_sync}, more than there are brokers: no write with acks=all could succeed; --brokers \
-                     says how many run"
+                    "`min.insync.replicas` is {in_sync}, more than the number of brokers, so no write with \
+                     acks=all could succeed; set the number with --brokers"
                 );
                 findings.error(last.source.place("min.insync.replicas"), message);
             } else if topics > given {
@@ -429,7 +431,7 @@ fn multiply(mut files: Vec<BrokerFile>, zoo: &ZooCfg, wished: Option<u16>, findi
             asked
         }
         None if given == 1 && last.is_template() => {
-            // The deployment fills in the ensemble as well where nobody lists it.
+            // If no file lists the ensemble, the deployment fills that in too.
             let is_unknown = zoo.servers.is_empty() && last.connect.is_empty() && !zoo.is_standalone;
             let unknown = if is_unknown { UNKNOWN_SERVERS } else { 1 };
             let servers = zoo.servers.len().max(last.connect.len()).max(unknown);
@@ -443,11 +445,11 @@ fn multiply(mut files: Vec<BrokerFile>, zoo: &ZooCfg, wished: Option<u16>, findi
     };
     if count > MAX_BROKERS {
         findings
-            .error(place, format!("{count} brokers are needed or asked for; at most {MAX_BROKERS} can be simulated"));
+            .error(place, format!("{count} brokers are required or requested; at most {MAX_BROKERS} can be simulated"));
         return files;
     }
     let mut number = given;
-    // Further pods are spread as the first ones are.
+    // Additional pods are spread over the same sites.
     let mut sites: Vec<scheduling::Site> = Vec::new();
     for site in files.iter().filter_map(|file| file.source.site.clone()) {
         if !sites.contains(&site) {
@@ -476,16 +478,16 @@ fn multiply(mut files: Vec<BrokerFile>, zoo: &ZooCfg, wished: Option<u16>, findi
     files
 }
 
-/// Gives those brokers an id whose files have none, and sorts them. `others` are ids of nodes that are no brokers.
+/// Assigns ids to brokers that have none, and sorts by id. `others` are the ids of nodes that are not brokers.
 fn number(mut files: Vec<BrokerFile>, others: &[i32], findings: &mut Findings) -> Vec<BrokerFile> {
     let mut taken: Vec<(i32, String)> = Vec::new();
     for file in &files {
         let Id::Given(id) = file.id else { continue };
         if let Some((_, other)) = taken.iter().find(|(known, _)| *known == id) {
             let key = if kraft::is_kraft(&file.source) { "node.id" } else { "broker.id" };
-            findings.error(file.source.place(key), format!("`{key}` {id} is that of {other} too"));
+            findings.error(file.source.place(key), format!("`{key}` {id} is also used by {other}"));
         }
-        // One file may be that of several machines.
+        // Several machines may share one file.
         taken.push((id, file.source.machine.as_ref().unwrap_or(&file.source.file).clone()));
     }
     for file in &mut files {
@@ -542,12 +544,13 @@ fn assemble(
     (placed.topology, Cluster { zookeeper, kafka })
 }
 
-/// There cannot be more replicas than brokers.
+/// Checks that the replication factor does not exceed the number of brokers.
 fn check_replication(files: &[BrokerFile], answers: &Answers, findings: &mut Findings) {
     if let (Some(factor), Some(file)) = (answers.replication_factor, files.first())
         && !(1..=files.len()).contains(&usize::from(factor))
     {
-        let message = format!("a replication factor of {factor} needs as many brokers, and there are {}", files.len());
+        let message =
+            format!("a replication factor of {factor} needs as many brokers, but the cluster has {}", files.len());
         findings.error(file.source.place("default.replication.factor"), message);
     }
 }
@@ -559,7 +562,7 @@ struct Place<'a> {
     line: usize,
 }
 
-/// What reading brings to light.
+/// Errors, assumptions and warnings collected during an import.
 #[derive(Debug, Default)]
 struct Findings {
     errors: Vec<ImportError>,
@@ -567,12 +570,12 @@ struct Findings {
     not_simulated: Vec<NotSimulatedAt>,
     assumptions: Vec<Assumption>,
     refusals: Vec<ImportError>,
-    /// Options that a deployment fills in, each where it stands first.
+    /// Properties whose values are placeholders, each with its first occurrence.
     filled_in: Vec<(String, usize, String)>,
 }
 
 impl Findings {
-    /// The cluster, unless something is wrong.
+    /// Returns the cluster, or the errors if there are any.
     fn finish(
         self,
         topology: Topology,
@@ -583,7 +586,7 @@ impl Findings {
         let Self { mut errors, not_modelled, not_simulated, mut assumptions, refusals, .. } = self;
         assumptions.splice(0..0, filled_in);
         errors.sort();
-        // One template may be wrong for many machines.
+        // One template may produce the same error for many hosts.
         errors.dedup();
         let answers = answers.clone();
         let imported =
@@ -591,13 +594,13 @@ impl Findings {
         if errors.is_empty() { Ok(imported) } else { Err(errors) }
     }
 
-    /// Takes over what was found in reading files.
+    /// Adds the errors and assumptions of `other`.
     fn take_over(&mut self, other: Self) {
         self.errors.extend(other.errors);
         self.assumptions.extend(other.assumptions);
     }
 
-    /// Takes over what was found about something that is not needed: with an error it is left out.
+    /// Adds the findings about an optional mirror. Its errors become notes that it is skipped.
     fn left_out(&mut self, other: Self) {
         self.not_modelled.extend(other.not_modelled);
         self.not_simulated.extend(other.not_simulated);
@@ -614,7 +617,7 @@ impl Findings {
         self.errors.push(ImportError { file: place.file.to_owned(), line: place.line, message: message.into() });
     }
 
-    /// Notes what Kafka refuses and the model does not need.
+    /// Records a problem that would stop Kafka from starting but does not affect the simulation.
     fn would_not_start(&mut self, place: Place<'_>, message: String) {
         self.refusals.push(ImportError { file: place.file.to_owned(), line: place.line, message });
     }
@@ -651,14 +654,14 @@ impl Findings {
         self.not_simulated.push(NotSimulatedAt { file: place.file.to_owned(), line: place.line, what });
     }
 
-    /// Notes an option whose value the deployment fills in: its default is taken.
+    /// Records a property whose value is a placeholder, so that its default applies.
     fn filled_in(&mut self, place: Place<'_>, key: &str) {
         if !self.filled_in.iter().any(|(.., known)| known == key) {
             self.filled_in.push((place.file.to_owned(), place.line, key.to_owned()));
         }
     }
 
-    /// The same of all of them, in one line.
+    /// Returns one remark that lists all placeholder properties.
     fn told_filled_in(&self) -> Option<Assumption> {
         let (file, line, _) = self.filled_in.first()?;
         let names: Vec<String> = self.filled_in.iter().map(|(.., key)| format!("`{key}`")).collect();
@@ -671,7 +674,7 @@ impl Findings {
         Some(Assumption { file: file.clone(), line: *line, text })
     }
 
-    /// Takes the result of setting an option.
+    /// Records the result of setting a property.
     fn applied<'n>(
         &mut self,
         place: Place<'_>,
@@ -686,7 +689,7 @@ impl Findings {
                 if let Some(what) = NotSimulated::of(key, value) {
                     self.unsimulated(place, what);
                 }
-                // Only what looks like a slip: most options of the real systems are not modelled, and near to none that is.
+                // Suggest only likely typos. Most real properties are not simulated and resemble none that is.
                 let near = nearest(key, names).filter(|name| strsim::damerau_levenshtein(name, key) <= 2);
                 let (file, option) = (place.file.to_owned(), key.to_owned());
                 self.not_modelled.push(NotModelled {

@@ -19,7 +19,7 @@ const CLUSTER: &str = "aws_msk_cluster";
 const CONFIGURATION: &str = "aws_msk_configuration";
 /// Controllers or ZooKeeper servers that AWS runs for a cluster.
 const VOTERS: usize = 3;
-/// Most lines of a configuration. Kafka has about 300 broker properties.
+/// Maximum number of properties in a configuration. Kafka has about 300 broker properties.
 const MAX_PROPERTIES: usize = 1_000;
 /// Id of the first controller.
 const FIRST_CONTROLLER: usize = 10_001;
@@ -50,7 +50,7 @@ pub(super) fn read(named: &[several::File<'_>], beside: Beside<'_>, findings: &m
     }
     if groups.is_empty() && findings.errors.is_empty() {
         let message = format!(
-            "expected a `resource \"{CLUSTER}\"`; modules and serverless clusters are not read, so name the file with \
+            "expected a `resource \"{CLUSTER}\"`; modules and serverless clusters are not read, so pass the file with \
              that resource"
         );
         findings.error(Place { file: first, line: 1 }, message);
@@ -137,7 +137,7 @@ impl Cluster<'_> {
         let brokers = (1..=count).zip(zones.iter().cycle()).map(|(id, site)| member(id, "broker", id, site));
         let mut members: Vec<Member> = brokers.collect();
         let voters = if is_kraft { "controllers" } else { "ZooKeeper servers" };
-        findings.assume(place, format!("AWS runs {VOTERS} {voters} for the cluster, each in another zone"));
+        findings.assume(place, format!("AWS runs {VOTERS} {voters} for the cluster, each in a different zone"));
         // A third zone is in the same region, which its name has to show.
         let region = zones::region(&zones[0].name).filter(|region| !region.is_empty());
         let third =

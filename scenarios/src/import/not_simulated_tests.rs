@@ -13,7 +13,7 @@ const MIGRATING: &str = "broker.id=1\nzookeeper.connect=z1\nzookeeper.metadata.m
                          log.cleanup.policy=delete\nremote.log.storage.system.enable=true\n";
 
 #[test]
-fn brokers_and_zookeeper_servers_list_theirs_apart_from_harmless_ones() {
+fn unsimulated_server_settings_are_listed_apart_from_harmless_ones() {
     let zoo = "dataDir=/d\ninitLimit=5\nsyncLimit=2\nmaxClientCnxns=0\nserver.1=z1:2888:3888\nserver.2=z2:2888:3888:observer\n";
     let (listed, remarks) =
         imported(&Files { brokers: &[("b", MIGRATING)], ensembles: &[("z", zoo)], ..Files::default() }).unwrap();

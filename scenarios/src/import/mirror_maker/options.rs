@@ -16,7 +16,7 @@ use crate::import::Findings;
 use crate::import::remarks::NO_EFFECT;
 use crate::import::source::{Source, is_open};
 
-/// Options that select what is copied. The model copies everything.
+/// Properties that select what is mirrored. The model mirrors everything.
 const FILTERS: [&str; 4] = ["topics", "groups", "topics.exclude", "groups.exclude"];
 /// The worker options that also count at the top level, where they take precedence (`MirrorMakerConfig.workerConfig`).
 const SHARED_BY_WORKERS: [&str; 5] = ["offset.storage", "config.storage", "status.storage", "task", "worker"];
@@ -78,7 +78,7 @@ enum Scope<'a> {
     UnknownFlow,
 }
 
-/// A key, taken apart.
+/// A parsed key.
 #[derive(Debug)]
 struct Line<'a> {
     key: &'a str,
@@ -157,8 +157,8 @@ impl<'a> File<'a> {
         Self { source, lines: lines.collect(), flows: Vec::new(), read: BTreeSet::new(), simulated }
     }
 
-    /// Whether a flow copies anything. A top-level `enabled` reaches the connectors of every pair that has a worker, which a
-    /// pair has for the sake of its heartbeats (`MirrorMakerConfig.clusterPairs`).
+    /// Whether a flow is enabled. A top-level `enabled` applies to the connectors of every pair that has a worker, and
+    /// heartbeats are enough to give a pair one (`MirrorMakerConfig.clusterPairs`).
     pub(super) fn enables(&self, flow: Flow<'_>) -> bool {
         let flag = |key: &str| self.source.value(key).map(|value| value.eq_ignore_ascii_case("true"));
         let has_heartbeats =
@@ -247,7 +247,8 @@ impl<'a> File<'a> {
                 | (Scope::Flow(_), "enabled", _) => {}
                 (Scope::UnknownFlow, ..) => {
                     let text = format!(
-                        "{NO_EFFECT}: `{key}` names no pair of `clusters`; expected a prefix such as `{flow}.`"
+                        "{NO_EFFECT}: `{key}` does not match a pair of `clusters`; expected a prefix such as \
+                         `{flow}.`"
                     );
                     findings.assume(place, text);
                 }
