@@ -16,15 +16,15 @@ pub struct GateArgs {
     /// Longest time for which any producer may be unable to write to any partition, e.g. `30s`.
     #[arg(long, value_name = "SPAN", value_parser = span)]
     pub max_outage: Option<Span>,
-    /// Most acknowledged records that may be lost.
+    /// Maximum number of acknowledged records that may be lost.
     #[arg(long, value_name = "N")]
     pub max_lost: Option<u64>,
-    /// Least share of records that must be acknowledged within 1 s, e.g. `99%` or `99.95%`.
+    /// Minimum share of records that must be acknowledged within 1 s, such as `99%` or `99.95%`.
     #[arg(long, value_name = "PERCENT", value_parser = percentage)]
     pub min_availability: Option<u64>,
 }
 
-/// `--fail-on`.
+/// Values of `--fail-on`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum FailOn {
     /// DEGRADED and FAIL.

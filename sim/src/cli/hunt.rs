@@ -1,4 +1,4 @@
-//! `sim defects hunt`: how many schedules a search needs to find each defect.
+//! `sim defects hunt`: measures how many schedules a search needs to find each known bug.
 
 use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf};
@@ -28,37 +28,38 @@ use crate::fuzz::spec::{Spec, Strategy};
 use crate::interval::wilson;
 use crate::run::{Run, Simulator};
 
-/// `sim defects hunt`.
+/// Arguments of `sim defects hunt`.
 #[derive(Debug, Args)]
 pub struct HuntArgs {
-    /// Switches to hunt, by word or id; default is all that the catalogue expects within 1,000 random schedules (marks E and M).
+    /// Known bugs to search for, by name or id. Default: all that are expected within 1,000 random schedules (marks E
+    /// and M).
     #[arg(value_name = "SWITCH")]
     pub defects: Vec<String>,
-    /// Give a switch up after so many schedules.
+    /// Give up on a bug after this many schedules.
     #[arg(long, default_value_t = 10_000, value_parser = at_least_one)]
     pub within: u64,
-    /// Run at least so many schedules of each campaign, so that the share of failing ones is known with some certainty.
+    /// Run at least this many schedules per campaign, to narrow the confidence interval of the failure rate.
     #[arg(long, default_value_t = 64)]
     pub at_least: u64,
-    /// How schedules are chosen; given twice, both ways are compared.
+    /// Search strategy. Give it twice to compare both.
     #[arg(long, value_enum, default_values_t = [StrategyArg::Random])]
     pub strategy: Vec<StrategyArg>,
-    /// Campaigns for each switch and strategy, each with seeds of its own.
+    /// Campaigns per bug and strategy, each with its own seeds.
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..=1_000))]
     pub campaigns: u64,
-    /// Which faults: wan, disk, clock, flap, everything.
+    /// Fault profile: wan, disk, clock, flap or everything.
     #[arg(long, default_value = "everything", value_name = "WORD")]
     pub profile: String,
-    /// Longest time to shrink the first failure of a switch; `0s` is not at all.
+    /// Time limit for shrinking the first failure of each bug; `0s` disables shrinking.
     #[arg(long, default_value = "30s", value_name = "SPAN")]
     pub shrink: String,
-    /// Keep the replay files of first failures, as found and shrunk, in this directory.
+    /// Store the replay files of the first failures, original and shrunk, in this directory.
     #[arg(long, short, visible_alias = "output", value_name = "DIR")]
     pub out: Option<PathBuf>,
-    /// Runs at a time; 0 is one per core. Results do not depend on it.
+    /// Number of parallel runs; 0 means one per core. Results do not depend on it.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
-    /// The name of a built-in scenario, or a scenario file, that worlds are drawn from. Default: that of `sim fuzz`.
+    /// Built-in scenario or scenario file from which cluster configurations are generated. Default: that of `sim fuzz`.
     #[arg(long, value_name = "NAME|FILE")]
     pub scenario: Option<String>,
     /// Changes to the scenario.
@@ -69,13 +70,13 @@ pub struct HuntArgs {
     pub set: super::set::SetArgs,
 }
 
-/// Campaigns begin so many seeds apart: they share none.
+/// Distance between the first seeds of campaigns, so that they share none.
 const APART: u64 = 1 << 32;
 
-/// Hunts each defect and prints the table. Ctrl-C ends it with what it came to by then.
+/// Searches for each bug and prints the table. Ctrl-C stops it with the results so far.
 ///
 /// # Errors
-/// The input is bad, or something cannot be written.
+/// The input is invalid, or an output cannot be written.
 pub(super) fn hunt(args: &HuntArgs) -> Result<Exit, Failure> {
     let hunter = Hunter::new(args)?;
     let strategies = strategies(args);
@@ -100,7 +101,7 @@ pub(super) fn hunt(args: &HuntArgs) -> Result<Exit, Failure> {
         let row = if one_way {
             hunts.pop().map(|(hunt, took)| hunter.row(defect, hunt, took)).transpose()?
         } else {
-            // A search that was cut short does not say how many schedules one takes.
+            // An interrupted search does not show how many schedules a search needs.
             hunts.retain(|(hunt, _)| !hunt.is_interrupted);
             let comparison = Comparison { defect, strategy, hunts: &hunts, within: args.within };
             (!hunts.is_empty()).then(|| comparison.cells())
@@ -110,15 +111,15 @@ pub(super) fn hunt(args: &HuntArgs) -> Result<Exit, Failure> {
             out.flush()?;
         }
         if hunter.is_interrupted() {
-            let last = if is_whole { String::new() } else { format!("; {defect} is not hunted to the end") };
-            output::say(format_args!("interrupted after {} of {total} hunts{last}", done + usize::from(is_whole)));
+            let last = if is_whole { String::new() } else { format!("; the search for {defect} is incomplete") };
+            output::say(format_args!("interrupted after {} of {total} searches{last}", done + usize::from(is_whole)));
             return Ok(Exit::Interrupted);
         }
     }
     Ok(if all_found { Exit::Clean } else { Exit::Broken })
 }
 
-/// The strategies asked for, each once.
+/// Returns the requested strategies without duplicates.
 fn strategies(args: &HuntArgs) -> Vec<Strategy> {
     let mut strategies: Vec<Strategy> = Vec::new();
     for strategy in args.strategy.iter().map(|strategy| (*strategy).into()) {
@@ -129,7 +130,7 @@ fn strategies(args: &HuntArgs) -> Vec<Strategy> {
     strategies
 }
 
-/// The defects asked for.
+/// Returns the requested bugs.
 fn defects(args: &HuntArgs) -> Result<Vec<Defect>, Failure> {
     if args.defects.is_empty() {
         let expected = |defect: &Defect| matches!(defect.facts().mark, Some(Mark::Easy | Mark::Medium));
@@ -138,8 +139,8 @@ fn defects(args: &HuntArgs) -> Result<Vec<Defect>, Failure> {
     args.defects.iter().map(|word| fuzz::defect(word)).collect()
 }
 
-/// Adds the laws that what a defect implies is known to break and the defect itself is not: a run that ends at one of them may
-/// never get to what is hunted.
+/// Adds to `known` the invariants that are violated only by bugs that `defect` implies. A run that stopped at one of
+/// them might never reach the bug that is searched for.
 fn overshadowing(defect: Defect, known: &mut Vec<Law>) {
     let implied = Defects::NONE.with(defect).iter().filter(|other| *other != defect);
     for name in implied.flat_map(|other| other.facts().laws) {
@@ -148,11 +149,11 @@ fn overshadowing(defect: Defect, known: &mut Vec<Law>) {
     }
 }
 
-/// What all hunts have in common.
+/// State shared by all searches.
 struct Hunter<'a> {
     args: &'a HuntArgs,
     profile: Profile,
-    /// How long a failure may be shrunk; `None` is not at all.
+    /// Time limit for shrinking a failure; `None` disables shrinking.
     shrink: Option<Duration>,
     jobs: usize,
     /// Set by Ctrl-C.
@@ -177,7 +178,7 @@ impl<'a> Hunter<'a> {
         self.stop.load(Ordering::Relaxed)
     }
 
-    /// One campaign.
+    /// Runs one campaign.
     fn hunt(&self, defect: Defect, strategy: Strategy, campaign: u64) -> Result<(Hunt, Duration), Failure> {
         let word = defect.word().to_owned();
         let mut scenario =
@@ -201,7 +202,7 @@ impl<'a> Hunter<'a> {
         let is_terminal = io::stderr().is_terminal();
         let mut show = |schedules: u64| {
             if is_terminal {
-                // What becomes of the progress line is nobody's concern.
+                // Errors in writing the progress line are ignored.
                 let _ = write!(io::stderr(), "\r{defect}: {schedules} schedules \r");
             }
         };
@@ -210,13 +211,13 @@ impl<'a> Hunter<'a> {
         if hunt.panics > 0 {
             let panics = hunt.panics;
             output::say(format_args!(
-                "{defect}: {panics} runs ended in a panic: `sim fuzz --defect {defect}` shows them"
+                "{defect}: {panics} of the runs panicked; `sim fuzz --defect {defect}` shows them"
             ));
         }
         Ok((hunt, stopwatch.elapsed()))
     }
 
-    /// The row of a defect, its first failure shrunk.
+    /// Shrinks the first failure of a bug and returns its table row.
     fn row(&self, defect: Defect, hunt: Hunt, took: Duration) -> Result<Vec<String>, Failure> {
         let shrunk = match &hunt.first {
             Some(first) => self.keep(defect, first)?,
@@ -225,7 +226,7 @@ impl<'a> Hunter<'a> {
         Ok(Row { defect, hunt: &hunt, took, shrunk }.cells())
     }
 
-    /// Shrinks a failure and keeps its records.
+    /// Shrinks a failure and stores its recordings.
     fn keep(&self, defect: Defect, first: &Catch) -> Result<Option<Small>, Failure> {
         let folder = self.args.out.as_deref();
         if let Some(folder) = folder {
@@ -254,7 +255,7 @@ fn write(path: &Path, record: &Record) -> Result<(), Failure> {
     replay::file::write(path, record).map_err(|error| Failure::Input(error.to_string()))
 }
 
-/// Runs the smallest case once more, for its checkpoints.
+/// Runs the smallest case again to record its checkpoints.
 fn recorded(shrunk: &Shrunk) -> Record {
     let scenario = shrunk.case.scenario.clone();
     let seeds: Seeds = shrunk.case.seeds;
@@ -267,7 +268,7 @@ fn recorded(shrunk: &Shrunk) -> Record {
     Record { build: crate::build_identity(), scenario, seeds, schedule, checkpoints, outcome: finished.outcome }
 }
 
-/// What a failure was shrunk to.
+/// Result of shrinking a failure.
 struct Small {
     before: Size,
     after: Size,
@@ -275,14 +276,14 @@ struct Small {
     took: Duration,
 }
 
-/// The id, mark and word of a defect, with which its row begins.
+/// Returns the first cells of a bug's row: id, mark and name.
 fn names(defect: Defect) -> Vec<String> {
     let facts = defect.facts();
     let mark = facts.mark.map_or_else(|| "-".to_owned(), |mark| mark.to_string());
     vec![facts.id.to_owned(), mark, facts.word.to_owned()]
 }
 
-/// A row of the table of one campaign for each defect.
+/// A table row when there is one campaign per bug.
 struct Row<'a> {
     defect: Defect,
     hunt: &'a Hunt,
@@ -295,15 +296,15 @@ impl Row<'_> {
         words("id", 5),
         words("mark", 4),
         words("switch", 36),
-        words("law", 24),
+        words("invariant", 24),
         numbers("first at", 8),
         numbers("seconds", 9),
-        numbers("failed of run", 15),
+        numbers("failed runs", 15),
         words("share, 95 % interval", 24),
         numbers("faults", 8),
         numbers("hosts", 8),
         words("shrunk in", 10),
-        words("besides", 7),
+        words("remarks", 7),
     ];
 
     fn cells(&self) -> Vec<String> {
@@ -321,10 +322,11 @@ impl Row<'_> {
             Some(Small { before, after, minimal, took }) => [
                 format!("{}->{}", before.faults, after.faults),
                 format!("{}->{}", before.hosts, after.hosts),
-                format!("{:.1} s{}", took.as_secs_f64(), if *minimal { "" } else { ", not to the end" }),
+                format!("{:.1} s{}", took.as_secs_f64(), if *minimal { "" } else { ", not minimal" }),
             ],
         };
-        let besides = if *unrelated > 0 { format!("({unrelated} more failed without it too)") } else { String::new() };
+        let besides =
+            if *unrelated > 0 { format!("({unrelated} more also failed without the bug)") } else { String::new() };
         let mut cells = names(self.defect);
         cells.extend([
             failure.map_or("-", |failure| failure.law.as_str()).to_owned(),
@@ -339,7 +341,7 @@ impl Row<'_> {
     }
 }
 
-/// A row of the table of several campaigns.
+/// A table row when there are several campaigns per bug.
 struct Comparison<'a> {
     defect: Defect,
     strategy: Strategy,
@@ -368,7 +370,7 @@ impl Comparison<'_> {
         let firsts: Vec<Option<u64>> =
             self.hunts.iter().map(|(hunt, _)| hunt.first.as_ref().map(|first| first.schedules)).collect();
         let found = firsts.iter().flatten().count();
-        // A campaign that found nothing counts as its limit: the true mean is no smaller.
+        // A campaign that found nothing counts as its limit, so the mean is a lower bound.
         let mut counted: Vec<u64> = firsts.iter().map(|first| first.unwrap_or(self.within)).collect();
         let mean = counted.iter().sum::<u64>() as f64 / counted.len().max(1) as f64;
         counted.sort_unstable();

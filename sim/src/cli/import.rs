@@ -1,4 +1,4 @@
-//! `sim import`: an operator's own files, or an experiment of another tool, as a scenario file.
+//! `sim import`: converts the user's configuration files, or another tool's experiment, to a scenario file.
 
 use std::io::Write;
 use std::path::PathBuf;
@@ -13,26 +13,27 @@ use super::{Exit, Failure, advice, output};
 use crate::report::command::command;
 use crate::report::text;
 
-/// `sim import`.
+/// Arguments of `sim import`.
 #[derive(Debug, Args)]
 pub struct ImportArgs {
-    /// Your own files, as `--cluster` takes them; or an experiment of another tool, such as a shell script of `tc` and `iptables`.
+    /// Your cluster's files, as for `--cluster`, or another tool's experiment, such as a shell script that uses `tc`
+    /// and `iptables`.
     pub files: Vec<String>,
-    /// Where to write the scenario; standard output if not given.
+    /// Output file for the scenario. Default: standard output.
     #[arg(long = "out", short = 'o', visible_alias = "output", value_name = "FILE")]
     pub output: Option<PathBuf>,
-    /// Files by kind, and answers to what they leave open.
+    /// Files by kind, and values that the files do not specify.
     #[command(flatten)]
     pub cluster: ClusterArgs,
-    /// What is wrong with experiments of other tools.
+    /// Flags for linting other tools' experiments.
     #[command(flatten)]
     pub check: CheckArgs,
 }
 
-/// Writes the cluster in the files as a scenario, with what was assumed as comments at its head.
+/// Writes the imported cluster as a scenario, with the assumptions as comments at the top.
 ///
 /// # Errors
-/// The files are bad, or the scenario cannot be written.
+/// The files are invalid, or the scenario cannot be written.
 pub(super) fn import(args: &ImportArgs) -> Result<Exit, Failure> {
     let (experiments, others) = experiment::separate(&args.files)?;
     if args.check.check {
@@ -57,13 +58,13 @@ pub(super) fn import(args: &ImportArgs) -> Result<Exit, Failure> {
         }
         several => {
             let names: Vec<&str> = several.iter().map(|file| file.name.as_str()).collect();
-            let what = "one scenario holds one experiment: import them one by one, or `--check` them all";
+            let what = "a scenario holds only one experiment: import them one at a time, or `--check` them all";
             return Err(Failure::Input(format!("{}: {what}", names.join(", "))));
         }
     }
     let name = args.output.as_deref().and_then(experiment::name_of).unwrap_or_else(|| experiment::UNNAMED.to_owned());
     let Some((scenario, mut remarks)) = args.cluster.scenario(&name, &args.files)? else {
-        let what = "expected your own files, such as `sim import conf/*.properties conf/zoo.cfg -o mine.yaml`";
+        let what = "expected your cluster's files, as in `sim import conf/*.properties conf/zoo.cfg -o mine.yaml`";
         return Err(Failure::Input(what.to_owned()));
     };
     let scenario = args.cluster.apply_set(scenario, false, &mut remarks)?;
@@ -71,7 +72,7 @@ pub(super) fn import(args: &ImportArgs) -> Result<Exit, Failure> {
     write(args, &scenario, &remarks)
 }
 
-/// Writes the scenario with the remarks at its head, and tells them where it goes into a file.
+/// Writes the scenario with the remarks as a header. If it goes to a file, the remarks are printed too.
 fn write(args: &ImportArgs, scenario: &Scenario, remarks: &[String]) -> Result<Exit, Failure> {
     let comments: String = remarks.iter().map(|remark| format!("# {}\n", remark.replace('\n', " "))).collect();
     let file = format!("{comments}{}", scenario.to_yaml());
@@ -85,6 +86,6 @@ fn write(args: &ImportArgs, scenario: &Scenario, remarks: &[String]) -> Result<E
     let mut out = output::report(Format::Text);
     remarks.iter().try_for_each(|remark| writeln!(out, "{remark}"))?;
     let run = command(["run", &path.to_string_lossy()]);
-    writeln!(out, "{}: {}; `{run}` runs it", path.display(), clusters.join("; "))?;
+    writeln!(out, "Wrote {}: {}. Run it with `{run}`", path.display(), clusters.join("; "))?;
     Ok(Exit::Clean)
 }

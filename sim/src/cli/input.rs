@@ -15,13 +15,13 @@ use super::{Failure, defects};
 use crate::base;
 use crate::report::command::{command, quoted};
 
-/// What is typed for standard input in place of a file.
+/// File name that means standard input.
 pub(super) const STANDARD_INPUT: &str = "-";
 
-/// The scenario of that name or path; `-` is standard input.
+/// Loads a built-in scenario or a scenario file; `-` is standard input.
 ///
 /// # Errors
-/// There is none, or it cannot be read.
+/// There is no such scenario, or it cannot be read.
 pub(super) fn scenario(name_or_path: &str) -> Result<Scenario, Failure> {
     let looks_like_a_file = name_or_path == STANDARD_INPUT || base::is_path(name_or_path);
     if looks_like_a_file {
@@ -31,22 +31,22 @@ pub(super) fn scenario(name_or_path: &str) -> Result<Scenario, Failure> {
     entry.scenario().map_err(|errors| list(&errors))
 }
 
-/// The scenario in a file.
+/// Loads a scenario file.
 ///
 /// # Errors
-/// It cannot be read.
+/// The file is unreadable or invalid.
 pub(super) fn scenario_file(path: &Path) -> Result<Scenario, Failure> {
     let text = read(path)?;
     base::parse(path, &text).map_err(|errors| list(&errors))
 }
 
-/// The scenario `name_or_path`, called `name`, as a file would have it that says nothing but another release of Kafka.
+/// Loads `name_or_path` under the name `name`, with only its Kafka version overridden.
 ///
 /// # Errors
-/// Why it cannot have that release.
+/// The scenario is not valid with that version.
 pub(super) fn scenario_in_release(name_or_path: &str, name: &str, release: &str) -> Result<Scenario, String> {
     if name_or_path == STANDARD_INPUT {
-        return Err("a scenario from standard input has the release that it names".to_owned());
+        return Err("the version of a scenario from standard input cannot be changed".to_owned());
     }
     let path = Path::new(name_or_path);
     let base = match path.file_name().filter(|_| base::is_path(name_or_path)) {
@@ -60,25 +60,24 @@ pub(super) fn scenario_in_release(name_or_path: &str, name: &str, release: &str)
     base::parse(path, &text).map_err(why)
 }
 
-/// The recorded run in a replay file.
+/// Reads a replay file.
 ///
 /// # Errors
-/// It cannot be read. Of a scenario it is said how to get a replay file.
+/// The file cannot be read. For a scenario file, the message explains how to record it.
 pub(super) fn record(path: &Path) -> Result<Record, Failure> {
     replay::file::read(path).map_err(|error| {
         let is_scenario = path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml");
         let run = quoted(["run".as_ref(), path.as_os_str()].map(|word| word.to_string_lossy()));
-        let hint =
-            if is_scenario { format!("; `sim {run} --record FILE` makes one of a scenario") } else { String::new() };
+        let hint = if is_scenario { format!("; `sim {run} --record FILE` records a scenario") } else { String::new() };
         Failure::Input(format!("{error}{hint}"))
     })
 }
 
-/// The schedule of a replay file, or the one that a scenario draws from `seed`, or from the first that is known to be worth a look; with its
-/// scenario and seed.
+/// Returns the scenario, schedule and seed of a replay file, or of a scenario run with `seed`. The default seed is the
+/// first that reproduces the scenario's known bug.
 ///
 /// # Errors
-/// It cannot be read, or a replay file was given another seed.
+/// The input cannot be read, or a seed was given with a replay file.
 pub(super) fn schedule(what: &str, seed: Option<u64>, set: &SetArgs) -> Result<(Scenario, Schedule, u64), Failure> {
     if what.ends_with(".flt") {
         if seed.is_some() {
@@ -94,30 +93,30 @@ pub(super) fn schedule(what: &str, seed: Option<u64>, set: &SetArgs) -> Result<(
     Ok((scenario, schedule, seed))
 }
 
-/// What is said of a text in which nothing stands.
+/// Returns an error message if the text has no content.
 pub(super) fn emptiness(text: &str) -> Option<&'static str> {
     let nothing = ["", "---", "...", "{}", "[]"];
     let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
     let rest: Vec<&str> = lines.filter(|line| !nothing.contains(line)).collect();
     match rest.iter().all(|line| line.starts_with('#')) {
         true if rest.is_empty() => Some("the file is empty"),
-        true => Some("the file is empty but for comments"),
+        true => Some("the file is empty except for comments"),
         false => None,
     }
 }
 
-/// The text of a file, in UTF-8 or UTF-16.
+/// Reads a text file in UTF-8 or UTF-16.
 ///
 /// # Errors
-/// It cannot be read.
+/// The file cannot be read or decoded.
 pub(super) fn read(path: &Path) -> Result<String, Failure> {
     text(path, encoding::decode)
 }
 
-/// The text of a `.properties` file, which may be ISO 8859-1 besides.
+/// Reads a `.properties` file, which may also be in ISO 8859-1.
 ///
 /// # Errors
-/// It cannot be read.
+/// The file cannot be read or decoded.
 pub(super) fn read_properties(path: &Path) -> Result<String, Failure> {
     text(path, encoding::decode_properties)
 }
@@ -127,12 +126,15 @@ fn text(path: &Path, decode: impl Fn(&[u8]) -> Result<String, EncodingError>) ->
     let bytes = if path == Path::new(STANDARD_INPUT) { standard_input() } else { std::fs::read(path) };
     let bytes = bytes.map_err(|error| bad(&error))?;
     if replay::file::is_replay(&bytes) {
-        return Err(bad(&format!("a replay file; `{}` runs it", command(["replay", &path.to_string_lossy()]))));
+        return Err(bad(&format!(
+            "this is a replay file; run it with `{}`",
+            command(["replay", &path.to_string_lossy()])
+        )));
     }
     decode(&bytes).map_err(|error| bad(&error))
 }
 
-/// All of standard input, however often it is asked for.
+/// Returns all of standard input, which is read once and cached.
 fn standard_input() -> std::io::Result<Vec<u8>> {
     static READ: OnceLock<Vec<u8>> = OnceLock::new();
     if let Some(bytes) = READ.get() {
@@ -143,7 +145,7 @@ fn standard_input() -> std::io::Result<Vec<u8>> {
     Ok(READ.get_or_init(|| bytes).clone())
 }
 
-/// All errors, a line each.
+/// Joins errors into one failure, one per line.
 pub(super) fn list(errors: &[impl Display]) -> Failure {
     Failure::Input(errors.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"))
 }

@@ -1,4 +1,4 @@
-//! A run as the journal of the Chaos Toolkit, which its reports are made of.
+//! Writes a run as a Chaos Toolkit journal, the input of `chaos report`.
 
 use std::path::{Path, PathBuf};
 
@@ -11,27 +11,27 @@ use super::Failure;
 use super::cluster::Chosen;
 use crate::run::Finished;
 
-/// The version of `chaostoolkit-lib` whose journals look like this.
+/// The `chaostoolkit-lib` version whose journal format is written.
 const FORMAT: &str = "1.44.0";
 
-/// A journal that is to be written.
+/// A journal to be written after the run.
 pub(super) struct Journal {
     path: PathBuf,
     outline: Outline,
 }
 
-/// What came of a hypothesis or a probe: `None` if nothing in a simulated cluster tells.
+/// Result of a hypothesis or probe; `None` if it cannot be evaluated in a simulated cluster.
 type Held = Option<bool>;
 
 impl Journal {
-    /// A journal of the experiment that was chosen.
+    /// Prepares a journal for the chosen experiment.
     ///
     /// # Errors
-    /// It is none of the Chaos Toolkit.
+    /// The input is not a Chaos Toolkit experiment.
     pub(super) fn new(path: &Path, chosen: &Chosen, given: &Given) -> Result<Self, Failure> {
         let file = chosen.experiment.as_ref().filter(|file| file.tool == Tool::ChaosToolkit);
         let file = file.ok_or_else(|| {
-            let what = "only an experiment of the Chaos Toolkit has a journal, as in `sim run experiment.json --journal journal.json`";
+            let what = "needs a Chaos Toolkit experiment, as in `sim run experiment.json --journal journal.json`";
             Failure::Input(format!("--journal: {what}"))
         })?;
         let (_, outline) = experiments::outlined(&file.text, given)
@@ -39,7 +39,7 @@ impl Journal {
         Ok(Self { path: path.to_owned(), outline })
     }
 
-    /// Writes it. Times are those of the simulation, which begins with the year 1970.
+    /// Writes the journal. Timestamps are virtual time, counted from the Unix epoch.
     ///
     /// # Errors
     /// The file cannot be written.
@@ -69,8 +69,8 @@ impl Journal {
             "node": "simulated",
             "experiment": experiment,
             "start": date(finished.start),
-            // The toolkit calls a run failed when a probe that it asked gives no answer. One that nothing here could answer is as in its
-            // dry runs, which it completes without judging.
+            // Chaos Toolkit marks a run as failed when a probe gives no answer. A probe that cannot be simulated is
+            // treated as in a dry run, which completes without evaluating it.
             "status": if is_silent { "failed" } else { "completed" },
             "deviated": during == Some(false) || after == Some(false),
             "steady_states": {"before": state_before, "after": state_after, "during": during_all},
@@ -81,16 +81,16 @@ impl Journal {
         })
     }
 
-    /// The hypothesis as it was found at the first, second or third moment at which the toolkit asks.
+    /// Returns the state of the hypothesis before (0), during (1) or after (2) the method.
     fn state(&self, finished: &Finished, moment: usize, at: Span) -> (Held, Value) {
         let mut all = Some(true);
         let mut probes = Vec::new();
         for (probe, answers) in self.outline.probes.iter().zip(&self.outline.answers) {
-            // The experiment's wishes are the checks of the scenario, in the same order.
+            // The experiment's assertions are the scenario's checks, in the same order.
             let expectations = &finished.judgement.expectations;
             let met = answers[moment].and_then(|check| expectations.iter().find(|met| met.check == Some(check)));
             let held = met.filter(|met| met.known).map(|met| met.met);
-            // One that was missed decides; one that nobody knows leaves it open.
+            // A failed probe fails the hypothesis; an unknown one leaves it undecided.
             all = if held == Some(false) || all == Some(false) { Some(false) } else { all.and(held) };
             let mut run = run(&Activity { at, until: at, ..probe.clone() }, finished.start);
             run["tolerance_met"] = json!(held);
@@ -114,7 +114,7 @@ fn run(activity: &Activity, start: Instant) -> Value {
     })
 }
 
-/// When the last activity was over.
+/// Returns the time at which the last activity ended.
 fn runs_end(outline: &Outline, start: Instant) -> Instant {
     let last = outline.rollbacks.iter().map(|activity| activity.until).max();
     start + last.unwrap_or_default().max(outline.end)
@@ -124,7 +124,7 @@ fn seconds(span: Span) -> f64 {
     span.as_ns() as f64 / 1e9
 }
 
-/// A virtual moment as a date.
+/// Formats a virtual time as an RFC 3339 date.
 fn date(at: Instant) -> String {
     let ns = i64::try_from((at - Instant::ZERO).as_ns()).unwrap_or(i64::MAX);
     DateTime::<Utc>::from_timestamp_nanos(ns).to_rfc3339()

@@ -1,4 +1,4 @@
-//! `sim laws`: the list, and what there is to know of one.
+//! `sim invariants`: lists the invariants or describes one.
 
 use std::io::Write;
 
@@ -10,50 +10,55 @@ use scenarios::nearest::hint;
 use super::args::Format;
 use super::{Exit, Failure, defects, output};
 
-/// `sim laws`.
+/// Arguments of `sim invariants`.
 #[derive(Debug, Args)]
 pub struct LawsArgs {
-    /// Explain this law: what breaks with it, where the rule comes from, and which known defects break it.
+    /// Describe this invariant: what a violation means, where the rule comes from, and which known bugs violate it.
+    #[arg(value_name = "INVARIANT")]
     pub law: Option<String>,
 }
 
-/// What the first letter of a law's name stands for, and what it means to an operator if such a law is broken.
+/// For each prefix of an invariant id: its subject, and what a violation means for an operator.
 const CONCERNS: &[(&str, &str, &str)] = &[
-    ("J-", "what applications see", "An application lost, doubled or misread records that Kafka had promised to keep."),
-    ("I-", "idempotent producers", "Retries left a gap or a copy in the log, although the producer is idempotent."),
-    ("R-", "replication", "Replicas of a partition may part, or a leader may lack records that were acknowledged."),
+    (
+        "J-",
+        "client-visible guarantees",
+        "An application lost, duplicated or misread records that Kafka guaranteed to keep.",
+    ),
+    (
+        "I-",
+        "idempotent producers",
+        "Retries left a gap or a duplicate in the log, although the producer is idempotent.",
+    ),
+    ("R-", "replication", "Replicas of a partition may diverge, or a leader may lack acknowledged records."),
     (
         "C-",
         "the controller and its metadata",
-        "Brokers may act on what an old controller says, or on a state that nobody stored.",
+        "Brokers may act on requests from a stale controller, or on state that was never persisted.",
     ),
-    ("G-", "consumer groups", "Committed offsets, or the division of partitions among members, cannot be relied on."),
-    (
-        "Z-",
-        "the ZooKeeper ensemble",
-        "Servers may hold different histories, and whatever Kafka keeps there may be lost.",
-    ),
+    ("G-", "consumer groups", "Committed offsets or the assignment of partitions to members cannot be relied on."),
+    ("Z-", "the ZooKeeper ensemble", "Servers may hold divergent histories, and Kafka's metadata may be lost."),
     (
         "K-",
-        "the metadata quorum of KRaft mode",
-        "Controllers may follow different histories, and whatever the cluster knows of itself may be lost.",
+        "the KRaft metadata quorum",
+        "Controllers may follow divergent histories, and cluster metadata may be lost.",
     ),
     (
         "M-",
-        "copies in another cluster",
-        "Who fails over to the other cluster misses records, or reads more again than was expected.",
+        "mirroring to another cluster",
+        "Clients that fail over to the other cluster miss records, or read more duplicates than expected.",
     ),
     (
         "L-",
-        "coming back",
-        "Faults are over, and the cluster does not recover by itself: somebody has to restart something.",
+        "recovery (liveness)",
+        "The cluster does not recover by itself after the faults end: an operator has to restart something.",
     ),
 ];
 
-/// Prints every law with what it says and where it comes from, then those of the catalogue that are not judged; or one law.
+/// Describes one invariant, or lists all with their statements and sources, followed by those that are not checked.
 ///
 /// # Errors
-/// There is no such law, or the output cannot be written.
+/// There is no such invariant, or the output cannot be written.
 pub(super) fn laws(args: &LawsArgs) -> Result<Exit, Failure> {
     let mut out = output::report(Format::Text);
     if let Some(name) = &args.law {
@@ -63,7 +68,7 @@ pub(super) fn laws(args: &LawsArgs) -> Result<Exit, Failure> {
         writeln!(out, "{:<26} {}{}", law.label(), law.says(), other_id(*law))?;
         writeln!(out, "{:<26}   {}", "", law.source())?;
     }
-    writeln!(out, "\nNot judged, and what it would need")?;
+    writeln!(out, "\nNot checked, and what checking would need")?;
     for (name, needs) in NOT_JUDGED {
         writeln!(out, "{name:<26} {needs}")?;
     }
@@ -77,24 +82,24 @@ fn other_id(law: Law) -> String {
 
 fn explain(out: &mut impl Write, name: &str) -> Result<Exit, Failure> {
     if let Some((name, needs)) = NOT_JUDGED.iter().find(|(known, _)| *known == name) {
-        writeln!(out, "{name} is not judged. It would need {needs}.")?;
+        writeln!(out, "{name} is not checked. It would need {needs}.")?;
         return Ok(Exit::Clean);
     }
     let Some(law) = Law::named(name) else {
         let near = hint(name, Law::ALL.iter().map(|law| law.label()));
-        return Err(Failure::Input(format!("there is no law `{name}`{near}; `sim laws` names them all")));
+        return Err(Failure::Input(format!("unknown invariant `{name}`{near}; `sim invariants` lists them all")));
     };
     let name = law.label();
     writeln!(out, "{name}: {}{}", law.says(), other_id(law))?;
     if let Some((_, concern, broken)) = CONCERNS.iter().find(|(prefix, ..)| name.starts_with(prefix)) {
-        writeln!(out, "\nAbout       {concern}")?;
-        writeln!(out, "If broken   {broken}")?;
+        writeln!(out, "\nAbout        {concern}")?;
+        writeln!(out, "If violated  {broken}")?;
     }
-    writeln!(out, "Source      {}", law.source())?;
+    writeln!(out, "Source       {}", law.source())?;
     let breaks = |defect: &&Defect| defect.facts().laws.contains(&law.name());
     let known: Vec<_> = Defect::ALL.iter().filter(breaks).collect();
     if !known.is_empty() {
-        writeln!(out, "\nKnown defects that break it")?;
+        writeln!(out, "\nKnown bugs that violate it")?;
     }
     for defect in known {
         let facts = defect.facts();
@@ -103,7 +108,10 @@ fn explain(out: &mut impl Write, name: &str) -> Result<Exit, Failure> {
             writeln!(out, "  {:<36} sim run {scenario}", "")?;
         }
     }
-    writeln!(out, "\nA run goes on past it with --known-breach {name}, past all laws with --keep-going.")?;
+    writeln!(
+        out,
+        "\nTo continue a run after a violation, use --known-breach {name}, or --keep-going for all invariants."
+    )?;
     Ok(Exit::Clean)
 }
 
@@ -113,8 +121,10 @@ fn every_law_can_be_explained() {
         let mut out = Vec::new();
         let done = explain(&mut out, law.name());
         let text = String::from_utf8(out).expect("text");
-        assert!(matches!(done, Ok(Exit::Clean)) && text.contains("If broken"), "{}: {text}", law.name());
+        assert!(matches!(done, Ok(Exit::Clean)) && text.contains("If violated"), "{}: {text}", law.name());
     }
-    let Err(Failure::Input(error)) = explain(&mut Vec::new(), "Z-LEADERSHP") else { panic!("it is no law") };
-    assert_eq!(error, "there is no law `Z-LEADERSHP`; did you mean `Z-LEADERSHIP`?; `sim laws` names them all");
+    let Err(Failure::Input(error)) = explain(&mut Vec::new(), "Z-LEADERSHP") else {
+        panic!("expected an unknown invariant")
+    };
+    assert_eq!(error, "unknown invariant `Z-LEADERSHP`; did you mean `Z-LEADERSHIP`?; `sim invariants` lists them all");
 }

@@ -1,4 +1,5 @@
-//! The command line: [`args`] is what was typed, [`plan`] what it means; each command has its file.
+//! The command line. [`args`] defines the arguments and [`plan`] resolves them to a run. Each command has its own
+//! module.
 
 mod advice;
 pub mod args;
@@ -57,24 +58,24 @@ use clap::Parser;
 use args::{Cli, Command, RunArgs};
 use cluster::ClusterArgs;
 
-/// How a command ends, as its exit status says.
+/// Exit status of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Exit {
-    /// All laws and expectations held.
+    /// All invariants and expectations passed.
     Clean = 0,
-    /// A law or an expectation was broken.
+    /// An invariant or an expectation was violated.
     Broken = 1,
-    /// The input was bad.
+    /// The input was invalid.
     BadInput = 2,
-    /// A fault of ours, or a run that is not what it was: one that does not repeat itself, or a recorded one on other models.
+    /// An internal error, a run that is not deterministic, or a replay that diverges from its recording.
     Internal = 3,
-    /// Ended early: 130 after Ctrl-C, 143 after SIGTERM, as shells count signals.
+    /// Interrupted: 130 after Ctrl-C and 143 after SIGTERM, following the shell convention.
     Interrupted = 130,
 }
 
 impl Exit {
-    /// Reports what could not be written beside a verdict. It decides the exit status only where all is well otherwise: a
-    /// broken law is told whatever else fails.
+    /// Reports failures to write additional outputs. They set the exit status only if it was otherwise clean, so they
+    /// never hide a violation.
     fn despite(self, failures: impl IntoIterator<Item = Failure>) -> Self {
         failures.into_iter().fold(self, |exit, failure| {
             let otherwise = failure.tell();
@@ -89,17 +90,17 @@ impl From<Exit> for ExitCode {
     }
 }
 
-/// Why a command could not be carried out.
+/// An error that prevents a command from completing.
 #[derive(Debug)]
 pub enum Failure {
-    /// The input was bad; the text says what, where, and what would be valid.
+    /// The input was invalid. The text states the problem, its location, and what would be valid.
     Input(String),
     /// The output could not be written, or something else went wrong that is not the user's fault.
     Internal(anyhow::Error),
 }
 
 impl Failure {
-    /// Says on standard error what went wrong, and gives the exit status.
+    /// Prints the error to standard error and returns the exit status.
     fn tell(&self) -> Exit {
         match self {
             Self::Input(what) => {
@@ -126,7 +127,7 @@ impl From<std::io::Error> for Failure {
     }
 }
 
-/// Parses the command line, carries it out, reports failures on standard error.
+/// Parses the command line, runs the command, and reports errors on standard error.
 pub fn main() -> ExitCode {
     let cli = Cli::parse();
     let carried_out = std::panic::catch_unwind(|| match cli.command {
@@ -163,7 +164,8 @@ pub fn main() -> ExitCode {
         Ok(Err(failure)) => failure.tell(),
         Err(_panic) => {
             output::say(
-                "internal error: this is a defect of Faultline; the message above and the command line repeat it",
+                "internal error: this is a bug in Faultline; please report it with the message above and the \
+                 command line",
             );
             Exit::Internal
         }

@@ -1,4 +1,4 @@
-//! `sim odds`.
+//! `sim odds`: estimates when a failure became likely, by forking the run.
 
 use std::fmt::Write as _;
 use std::io::{self, Write};
@@ -14,21 +14,21 @@ use crate::report::board::moment;
 use crate::report::text;
 use crate::travel::odds::{self, Effort, Jump, Odds, Point};
 
-/// `sim odds`.
+/// Arguments of `sim odds`.
 #[derive(Debug, Args)]
 pub struct OddsArgs {
-    /// The replay file of a run that broke a law or an expectation.
+    /// Replay file of a run that violated an invariant or an expectation.
     pub file: PathBuf,
-    /// Futures of each moment. 50 tell shares apart that differ by about 30 %, 400 by about 10 %.
+    /// Forked runs per point in time. 50 distinguish probabilities about 30 % apart, 400 about 10 % apart.
     #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u64).range(1..=100_000))]
     pub futures: u64,
-    /// Moments, evenly from the end of the start-up to just before the law was broken.
+    /// Number of points in time, evenly spaced from the end of the warm-up to just before the violation.
     #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u64).range(2..=1_000))]
     pub moments: u64,
-    /// How often the stretch in which the probability jumps is halved.
+    /// Number of times to bisect the interval in which the probability jumps.
     #[arg(long, default_value_t = 5, value_name = "TIMES", value_parser = clap::value_parser!(u32).range(0..=40))]
     pub refine: u32,
-    /// Runs at a time; 0 is one per core.
+    /// Number of parallel runs; 0 means one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
     /// Output format.
@@ -36,15 +36,15 @@ pub struct OddsArgs {
     pub format: Format,
 }
 
-/// Columns of the plot.
+/// Width of the plot in columns.
 const WIDTH: usize = 50;
-/// Lines of the story that are shown.
+/// Maximum number of timeline lines to show.
 const MOST: usize = 30;
 
-/// Asks how likely the violation was at moments of a failing run.
+/// Estimates the probability of the violation at several points of a failing run.
 ///
 /// # Errors
-/// The file cannot be read or its run broke nothing, or the output cannot be written.
+/// The file cannot be read, its run has no violation, or the output cannot be written.
 pub(super) fn odds(args: &OddsArgs) -> Result<Exit, Failure> {
     let record = input::record(&args.file)?;
     let runs = args.futures * (args.moments + u64::from(args.refine));
@@ -58,7 +58,7 @@ pub(super) fn odds(args: &OddsArgs) -> Result<Exit, Failure> {
     let interrupted = work.end();
     let Some(odds) = answer else {
         let file = args.file.display();
-        let what = "the recorded run broke no law and no expectation; odds are asked of a run that did";
+        let what = "the recorded run violated no invariant or expectation; `sim odds` needs a failing run";
         return Err(Failure::Input(format!("{file}: {what}")));
     };
     match args.format {
@@ -70,14 +70,15 @@ pub(super) fn odds(args: &OddsArgs) -> Result<Exit, Failure> {
 
 fn words(odds: &Odds) -> String {
     let mut out = String::new();
-    let _ = writeln!(out, "broken     {} at {}\n", odds.law, moment(odds.broken_at, odds.start));
-    let _ = writeln!(out, "How likely it was, with 95 % intervals; 'o' is the share of futures that broke it");
+    let _ = writeln!(out, "violated   {} at {}\n", odds.law, moment(odds.broken_at, odds.start));
+    let _ =
+        writeln!(out, "Failure probability, with 95 % intervals; 'o' marks the share of forked runs that violated it");
     let another = odds.points.iter().any(|point| point.broke_another > 0);
     let _ = writeln!(
         out,
         "  {:>14}  {:>12}  {:>12}  0 %{:>width$}",
-        "moment",
-        "futures",
+        "forked at",
+        "failed runs",
         "interval",
         "100 %",
         width = WIDTH - 3
@@ -97,13 +98,13 @@ fn words(odds: &Odds) -> String {
         );
     }
     if another {
-        out.push_str("  (+N): N futures broke another law before, and were not pursued\n");
+        out.push_str("  (+N): N forked runs stopped earlier, at a violation of another invariant\n");
     }
     match &odds.jump {
         Some(jump) => out.push_str(&jump_words(jump, odds)),
-        // Ctrl-C may leave a single moment, which tells of no rise.
+        // After Ctrl-C there may be only one point, which cannot show a rise.
         None if odds.points.len() < 2 => {}
-        None => out.push_str("\nThe probability never rises: the seeds of the future do not matter here.\n"),
+        None => out.push_str("\nThe probability never rises: the seeds of the forked runs do not matter here.\n"),
     }
     out
 }
@@ -132,15 +133,13 @@ fn jump_words(jump: &Jump, odds: &Odds) -> String {
         jump.to.at - jump.from.at,
         percent(&jump.from),
         percent(&jump.to),
-        if jump.is_significant { "" } else { ", which may still be chance: more --futures would tell" }
+        if jump.is_significant { "" } else { ", which may be chance; raise --futures to be sure" }
     );
     for line in jump.story.iter().take(MOST) {
         let _ = writeln!(out, "  {:>14}  {:<10} {}", show(line.at), line.topic, line.text);
     }
     match jump.story.len() {
-        0 => out.push_str(
-            "  nothing that the story tells happened meanwhile; `sim replay FILE --step` shows every event\n",
-        ),
+        0 => out.push_str("  the timeline has no entry in this interval; `sim replay FILE --step` shows every event\n"),
         all if all > MOST => {
             let _ = writeln!(out, "  and {} more", all - MOST);
         }

@@ -31,7 +31,7 @@ pub struct OutcomesArgs {
     /// A built-in scenario or a scenario file with two or more sites. Its cluster runs with a light load. Default: the
     /// London/Frankfurt cluster with Kafka 3.6.2 and ZooKeeper 3.8.2.
     pub scenario: Option<String>,
-    /// Or the operator's own files.
+    /// Configuration files of the user's own cluster.
     #[command(flatten)]
     pub cluster: ClusterArgs,
     /// Run only this row, such as `one-way` (two sites) or `isolate-SITE` (three or more).

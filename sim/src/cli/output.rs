@@ -1,7 +1,7 @@
-//! Standard output and standard error, which may be gone before the command has ended.
+//! Standard output and standard error, which may be closed before the command ends.
 //!
-//! Scripts read the exit status, so `sim run X | head` and `sim run X > /full/disk` have to come to their verdict all the same.
-//! Writing never fails here: after the first error everything is dropped, and [`lost`] tells of it.
+//! Scripts read the exit status, so `sim run X | head` and `sim run X > /full/disk` must still reach their verdict.
+//! Writes therefore never fail here: after the first error all output is dropped, and [`lost`] returns the error.
 
 use std::fmt::Display;
 use std::io::{self, ErrorKind, IsTerminal, StdoutLock, Write};
@@ -12,15 +12,15 @@ use super::Failure;
 use super::args::Format;
 use super::wrap::Wrapped;
 
-/// Why standard output ended early.
+/// The first write error on standard output.
 static LOST: OnceLock<io::Error> = OnceLock::new();
 
-/// Standard output, locked.
+/// Locks and returns standard output.
 pub(super) fn stdout() -> Stdout {
     Stdout(io::stdout().lock())
 }
 
-/// See [`stdout`].
+/// Standard output that records a write error instead of returning it.
 pub(super) struct Stdout(StdoutLock<'static>);
 
 impl Write for Stdout {
@@ -39,14 +39,14 @@ impl Write for Stdout {
     }
 }
 
-/// Standard output for a report. Where people read it on a terminal, long lines are wrapped at its width and some words have
-/// colours, unless `NO_COLOR` is set.
+/// Returns standard output for a report. On a terminal, text is wrapped to its width and coloured, unless `NO_COLOR` is
+/// set.
 pub(super) fn report(format: Format) -> Wrapped<Stdout> {
     let is_text = format == Format::Text;
     Wrapped::new(stdout(), width().filter(|_| is_text), is_text && console::colors_enabled())
 }
 
-/// The columns of the terminal that standard output goes to; `None` where it goes elsewhere.
+/// Returns the terminal width in columns, or `None` if standard output is not a terminal.
 pub(super) fn width() -> Option<usize> {
     let size = io::stdout().is_terminal().then(|| console::Term::stdout().size_checked()).flatten();
     size.map(|(_, columns)| columns.into())
@@ -63,24 +63,24 @@ fn or_lost<T>(done: io::Result<T>, otherwise: T) -> io::Result<T> {
     })
 }
 
-/// Writes out what is held back. Returns what kept standard output from taking everything, unless its reader simply had enough.
+/// Flushes standard output and returns its first write error, unless the reader merely closed the pipe.
 pub(super) fn lost() -> Option<&'static io::Error> {
     let _ = stdout().flush();
     LOST.get().filter(|error| error.kind() != ErrorKind::BrokenPipe)
 }
 
-/// Writes a page where one is wanted, and says so.
+/// Writes an HTML report if `path` is given, and prints where it went.
 ///
 /// # Errors
 /// The file cannot be written.
 pub(super) fn page(path: Option<&Path>, html: impl FnOnce() -> String) -> Result<(), Failure> {
     let Some(path) = path else { return Ok(()) };
     replay::file::write_whole(path, html().as_bytes()).map_err(|error| Failure::Input(error.to_string()))?;
-    say(format_args!("{} shows it", path.display()));
+    say(format_args!("Wrote {}", path.display()));
     Ok(())
 }
 
-/// A line on standard error. Where even that is closed there is nobody to tell.
+/// Prints a line to standard error, ignoring write errors.
 pub(super) fn say(line: impl Display) {
     let _ = writeln!(io::stderr(), "{line}");
 }

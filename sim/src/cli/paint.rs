@@ -1,13 +1,13 @@
-//! Colours for a terminal. Reports are plain text everywhere else, in files and pages too, so a line is known by how it begins.
+//! Terminal colours. Reports are plain text everywhere else, so each line is classified by its prefix.
 
 use std::borrow::Cow;
 
 use console::Style;
 
-/// What begins a section.
+/// Prefixes of section headings.
 const HEADINGS: [&str; 6] = ["Timeline", "Metrics", "Invariants", "Violations that", "Mirror ", "What next"];
 
-/// The line with its colours.
+/// Returns the line with colour codes added.
 pub(super) fn painted(line: &str) -> Cow<'_, str> {
     for (status, style) in [
         ("FAIL", style().red()),
@@ -41,7 +41,7 @@ fn first<'a>(line: &'a str, end: usize, style: &Style) -> Cow<'a, str> {
     format!("{}{}", style.apply_to(&line[..end]), &line[end..]).into()
 }
 
-/// Where the moment of a line of the story ends, and where its topic does.
+/// For a timeline line, returns the end offsets of its timestamp and of its topic.
 fn story(line: &str) -> Option<(usize, usize)> {
     let text = line.trim_start_matches(' ');
     let indent = line.len() - text.len();
@@ -63,7 +63,7 @@ fn of_topic(topic: &str) -> Style {
     }
 }
 
-/// Where the word in the margin ends: `scenario   hw-truncation`.
+/// Returns the end offset of a label in the left margin, as in `scenario   hw-truncation`.
 fn margin(line: &str) -> Option<usize> {
     let end = line.find(|c: char| !c.is_ascii_lowercase())?;
     (end > 0 && line[end..].starts_with("  ")).then_some(end)
@@ -74,7 +74,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn colours_change_no_letter() {
+    fn colours_do_not_change_the_text() {
         for (line, coloured) in [
             ("FAIL  R-ACK-RULE violated at +7.006 s: too few\n", true),
             ("FAILED\n", false),

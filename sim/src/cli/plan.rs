@@ -1,4 +1,4 @@
-//! From what was typed to a [`Plan`], a run in which everything is decided.
+//! Resolves command-line arguments to a [`Plan`], a fully specified run.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -16,17 +16,18 @@ use super::{Failure, defects, input};
 use crate::fuzz::memory;
 pub(super) use crate::plan::Plan;
 
-/// The run in a replay file, or of a scenario that is given by name or file. Without a seed it is the one that `sim run` takes.
+/// Returns the run in a replay file, or a run of a built-in scenario or scenario file. The default seed is that of `sim
+/// run`.
 ///
 /// # Errors
-/// There is none, or a replay file was given a seed.
+/// There is no such run, or a different seed was given with a replay file.
 pub(super) fn named(named: &str, seed: Option<u64>, set: &SetArgs) -> Result<Plan, Failure> {
     if is_replay(named) {
         set.refuse_for_replay(named)?;
         let record = input::record(Path::new(named))?;
         if seed.is_some_and(|seed| seed != record.seeds.faults) {
             return Err(Failure::Input(format!(
-                "{named}: a replay file is one run, that of its seed {}",
+                "{named}: a replay file is one recorded run, with seed {}",
                 record.seeds
             )));
         }
@@ -38,23 +39,23 @@ pub(super) fn named(named: &str, seed: Option<u64>, set: &SetArgs) -> Result<Pla
     Ok(Plan::new(scenario, Seeds::from(seed)))
 }
 
-/// Whether it is the path of a replay file.
+/// Returns whether `named` is the path of a replay file.
 pub(super) fn is_replay(named: &str) -> bool {
     let path = Path::new(named);
     path.is_file() && std::fs::read(path).is_ok_and(|bytes| replay::file::is_replay(&bytes))
 }
 
-/// Refuses what would end for want of memory, after hours perhaps. Of `runs`, `jobs` at a time share the machine.
+/// Rejects work that would run out of memory, possibly hours later. Up to `jobs` of the `runs` execute at once.
 ///
 /// # Errors
-/// The records of so long a run, or of so many, or their partitions do not fit.
+/// The estimated memory for records and partitions exceeds what is available.
 pub(super) fn check_memory(scenario: &Scenario, runs: u64, jobs: usize) -> Result<(), Failure> {
     let needed = memory::estimate(scenario).saturating_mul(runs.min(jobs as u64));
     let size = Size::of(scenario);
     match memory::available() {
         Some(available) if needed > available => Err(Failure::Input(format!(
-            "{} of faults with {} partitions and {} records/s take some {} GB of memory, and {} GB are free: choose a shorter \
-             --duration, a lower --rate, fewer --partitions, or fewer --jobs",
+            "{} of faults with {} partitions and {} records/s need about {} GB of memory, but only {} GB are \
+             free: choose a shorter --duration, a lower --rate, fewer --partitions, or fewer --jobs",
             show_span(scenario.phases.faults),
             size.partitions,
             size.records_per_second,
@@ -65,13 +66,13 @@ pub(super) fn check_memory(scenario: &Scenario, runs: u64, jobs: usize) -> Resul
     }
 }
 
-/// The length of the fault phase that `--duration` asks for: the scenario's own faults have to fit in.
+/// Parses `--duration`, the length of the fault phase. The scenario's own faults must fit in it.
 fn duration(scenario: &Scenario, text: &str) -> Result<Span, Failure> {
     let bad = |why: String| Failure::Input(format!("--duration {text}: {why}"));
     let span = length(text).ok_or_else(|| bad(format!("expected {}", expected_span(text))))?;
     let least = scenario.faults.iter().map(Planned::last_event).max().unwrap_or(Span::ZERO);
     match span {
-        Span::ZERO => Err(bad("a fault phase has some length, such as 120s".to_owned())),
+        Span::ZERO => Err(bad("expected a positive duration, such as 120s".to_owned())),
         _ if span < least => {
             let (name, least) = (&scenario.name, show_span(least));
             Err(bad(format!(
@@ -82,24 +83,24 @@ fn duration(scenario: &Scenario, text: &str) -> Result<Span, Failure> {
     }
 }
 
-/// Applies what the flags change.
+/// Applies the command-line changes to the scenario.
 ///
 /// # Errors
-/// A value that cannot be had.
+/// A value is invalid for this scenario.
 pub(super) fn change(scenario: &mut Scenario, changes: &Changes) -> Result<(), Failure> {
     if let Some(text) = &changes.duration {
         scenario.phases.faults = duration(scenario, text)?;
     }
     *scenario = scenario.try_in_each_cluster(|scenario| change_cluster(scenario, changes))?;
-    // What was changed has to fit the rest, exactly as if the file had said so.
+    // Validate the result exactly as if it had been read from a file.
     *scenario = read_back(scenario, "the flags do not fit the scenario")?;
     Ok(())
 }
 
-/// A scenario that was put together here, checked as a file is.
+/// Validates a scenario that was built in memory, by serialising and parsing it.
 ///
 /// # Errors
-/// What is wrong with it, each behind `context`. Lines and columns would be those of a file that nobody has.
+/// One line per problem, prefixed with `context`. Line and column are omitted because there is no file.
 pub(super) fn read_back(scenario: &Scenario, context: &str) -> Result<Scenario, Failure> {
     Scenario::parse("", &scenario.to_yaml()).map_err(|errors| {
         let said = |error: &ScenarioError| format!("{context}: {}: {}", error.field, error.message);
@@ -107,7 +108,7 @@ pub(super) fn read_back(scenario: &Scenario, context: &str) -> Result<Scenario, 
     })
 }
 
-/// What the flags change of each cluster.
+/// Applies the per-cluster changes.
 fn change_cluster(scenario: &mut Scenario, changes: &Changes) -> Result<(), Failure> {
     if !scenario.cluster.has_kafka()
         && (changes.topics.is_some() || changes.partitions.is_some() || changes.rate.is_some())
@@ -135,7 +136,7 @@ fn change_cluster(scenario: &mut Scenario, changes: &Changes) -> Result<(), Fail
     for word in &changes.known_breaches {
         let law = Law::named(word).ok_or_else(|| {
             let hint = scenarios::nearest::hint(word, Law::ALL.iter().map(|law| law.name()));
-            Failure::Input(format!("--known-breach {word}: there is no such law{hint}; every run lists them all"))
+            Failure::Input(format!("--known-breach {word}: unknown invariant{hint}; `sim invariants` lists them all"))
         })?;
         let known = &mut scenario.expect.known_breaches;
         known.extend((!known.contains(&law)).then_some(law));

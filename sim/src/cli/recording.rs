@@ -1,4 +1,4 @@
-//! The replay file that a run leaves.
+//! Writes the replay file of a run.
 
 use std::path::{Path, PathBuf};
 
@@ -8,13 +8,13 @@ use super::plan::Plan;
 use super::{Exit, Failure};
 use crate::run::Finished;
 
-/// What became of the replay file: its path, `None` where none was due.
+/// Result of writing the replay file: its path, or `None` if none was needed.
 pub(super) type Kept = Result<Option<String>, Failure>;
 
-/// Writes the replay file that was asked for, or that a failure leaves.
+/// Writes a replay file if one was requested or the run failed.
 ///
 /// # Errors
-/// It cannot be written. The run is to be told all the same, and then [`exit`] says how it ends.
+/// The file cannot be written. The caller should still report the run, and then get the exit status from [`exit`].
 pub(super) fn keep(plan: &Plan, wanted: Option<&Path>, finished: &Finished, checkpoints: Vec<Checkpoint>) -> Kept {
     if wanted.is_none() && finished.judgement.is_clean() {
         return Ok(None);
@@ -22,12 +22,12 @@ pub(super) fn keep(plan: &Plan, wanted: Option<&Path>, finished: &Finished, chec
     let record = plan.record(finished, checkpoints);
     let path = wanted.map_or_else(|| own_name(&record), Path::to_owned);
     replay::file::write(&path, &record)
-        .map_err(|error| Failure::Input(format!("there is no replay file of this run: {error}")))?;
+        .map_err(|error| Failure::Input(format!("the replay file was not saved: {error}")))?;
     Ok(Some(path.display().to_string()))
 }
 
-/// The file of a failure that nobody named: scenario and seed. Where the file of another run has that name already, by other
-/// options say, the fingerprint tells them apart.
+/// Returns the default name of a replay file: scenario and seed. If a different run already has that name (with other
+/// options, for example), the fingerprint is appended.
 pub(super) fn own_name(record: &Record) -> PathBuf {
     let stem = format!("{}-{}", record.scenario.name, record.seeds.faults);
     let path = PathBuf::from(format!("{stem}.flt"));
@@ -36,7 +36,7 @@ pub(super) fn own_name(record: &Record) -> PathBuf {
     if is_free { path } else { PathBuf::from(format!("{stem}-{fingerprint:016x}.flt")) }
 }
 
-/// How the command ends: a broken law is told whether there is a file of it or not.
+/// Returns the exit status. A violation takes precedence over a failure to write the replay file.
 pub(super) fn exit(finished: &Finished, kept: Kept) -> Exit {
     let verdict = if finished.judgement.is_clean() { Exit::Clean } else { Exit::Broken };
     verdict.despite(kept.err())

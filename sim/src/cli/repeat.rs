@@ -1,4 +1,4 @@
-//! What to type to get a run again.
+//! Builds the command lines that repeat a run.
 
 use clap::parser::ValueSource;
 use clap::{Args, Command, CommandFactory};
@@ -9,10 +9,10 @@ use super::input::STANDARD_INPUT;
 use super::tell::OutputFlags;
 use crate::report::command::command;
 
-/// The options of `T` that were typed for this command, all but those named. An option that comes to be later is among them
-/// without being listed anywhere.
+/// Returns the options of `T` that were given on the command line, except those in `all_but`. New options are picked up
+/// automatically.
 pub(super) fn options<T: Args>(all_but: &[&str]) -> Vec<String> {
-    // What was typed was understood once already: that is how this command began.
+    // The command line has already been parsed once, so this normally succeeds.
     let Ok(typed) = Cli::command().try_get_matches_from(std::env::args_os()) else { return Vec::new() };
     let typed = typed.subcommand().map_or(&typed, |(_, typed)| typed);
     let mut words = Vec::new();
@@ -31,18 +31,18 @@ pub(super) fn options<T: Args>(all_but: &[&str]) -> Vec<String> {
     words
 }
 
-/// A command that gives a run again, but for its seeds.
+/// A command that repeats a run, without its seed flags.
 #[derive(Debug)]
 pub(super) struct Again(Vec<String>);
 
 impl Again {
-    /// These words after the program's name.
+    /// Creates a command from the arguments after the program name.
     pub(super) fn new(words: Vec<String>) -> Self {
         Self(words)
     }
 
-    /// `sim run` with the words that chose the scenario, and the options that made the run what it was. How it is told makes no other run
-    /// of it.
+    /// Returns `sim run` with the arguments that chose the scenario and the options that affect the run. Output options
+    /// are dropped.
     pub(super) fn run(chosen: &[String]) -> Self {
         let told = OutputFlags::augment_args(Command::new(""));
         let told = told.get_arguments().map(|option| option.get_id().as_str());
@@ -51,19 +51,19 @@ impl Again {
         Self([&["run".to_owned()], chosen, &options::<RunFlags>(&all_but)].concat())
     }
 
-    /// `sim report` of the same run.
+    /// Returns `sim report` for the same run.
     pub(super) fn page(&self) -> Self {
         self.as_command("report")
     }
 
-    /// `sim explain` of the same run.
+    /// Returns `sim explain` for the same run.
     pub(super) fn explain(&self) -> Self {
         let Self(mut words) = self.as_command("explain");
         words.retain(|word| word != "--keep-going");
         Self(words)
     }
 
-    /// The same run given to another command, without the gates, which only `sim run` takes.
+    /// Returns another subcommand for the same run, without the CI gates, which only `sim run` accepts.
     fn as_command(&self, name: &str) -> Self {
         let gates = GateArgs::augment_args(Command::new(""));
         let is_gate = |word: &str| gates.get_arguments().any(|option| word.strip_prefix("--") == option.get_long());
@@ -78,19 +78,19 @@ impl Again {
         Self(words)
     }
 
-    /// The command with the flags that give the seeds.
+    /// Formats the command with the given seed flags.
     pub(super) fn with(&self, seeds: &str) -> String {
         format!("{} {seeds}{}", command(&self.0), source(&self.0))
     }
 }
 
-/// The same run of a scenario that a command prints: `words` are what makes this program print it.
+/// Returns a pipeline that runs the scenario printed by `sim WORDS`.
 pub(super) fn piped(words: &[String], seed: u64) -> String {
     let run = ["run", STANDARD_INPUT, "--keep-going", "--seed", &seed.to_string()].map(str::to_owned);
     format!("{} | {}{}", command(words), command(&run), source(words))
 }
 
-/// What a shell passes over and a person has to know: a scenario that was piped in is in no file.
+/// Returns a shell comment with a reminder if the scenario came from standard input.
 fn source(words: &[String]) -> &'static str {
     let is_piped = words.iter().any(|word| word == STANDARD_INPUT);
     if is_piped { " # with the same scenario on standard input" } else { "" }

@@ -1,4 +1,4 @@
-//! `sim replay`.
+//! `sim replay`: repeats and verifies a recorded run.
 
 use std::cell::RefCell;
 use std::convert::Infallible;
@@ -24,22 +24,22 @@ use crate::report::outcome::{Report, Reporter};
 use crate::report::{text, verdict, violations};
 use crate::run::{Finished, Run};
 
-/// `sim replay`.
+/// Arguments of `sim replay`.
 #[derive(Debug, Args)]
 pub struct ReplayArgs {
-    /// A file written by `--record`, or by a run that broke a law.
+    /// Replay file, written by `--record` or by a failing run.
     pub file: PathBuf,
     /// Output format.
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub format: Format,
-    /// Jump to this moment and print the state and what comes next; may be given several times. Times count from the end of
-    /// the start-up, as everywhere: `95.5s`, `2m`, `-3s`.
+    /// Jump to this time and print the state and the next events. Repeatable. Times count from the end of the warm-up:
+    /// `95.5s`, `2m`, `-3s`.
     #[arg(long, value_name = "TIME", allow_hyphen_values = true, conflicts_with_all = ["until", "step"])]
     pub at: Vec<String>,
-    /// Tell the story up to this moment, and print the state there.
+    /// Print the timeline up to this time, and the state at that point.
     #[arg(long, value_name = "TIME", allow_hyphen_values = true, conflicts_with = "step")]
     pub until: Option<String>,
-    /// Step through the run, forwards and backwards, by commands from standard input.
+    /// Step through the run, forwards and backwards, with commands from standard input.
     #[arg(long)]
     pub step: bool,
 }
@@ -115,20 +115,20 @@ fn words(file: &str, record: &Record, verdict: &Verdict) -> String {
     match verdict {
         Verdict::Same { checkpoints, outcome } => {
             out.push_str(&format!(
-                "\nthe same run: {checkpoints} checkpoints and fingerprint {:016x} over {} events agree\n{}\n",
+                "\nthe same run: {checkpoints} checkpoints and fingerprint {:016x} over {} events match\n{}\n",
                 outcome.fingerprint,
                 outcome.events,
                 ending(record, outcome)
             ));
             if let Some(broken) = &outcome.violation {
                 let at = moment(broken.at, Instant::ZERO + record.scenario.phases.warm_up);
-                out.push_str(&format!("the state then  {}\n", command(["replay", file, "--at", &at])));
+                out.push_str(&format!("state then      {}\n", command(["replay", file, "--at", &at])));
                 out.push_str(&format!("every event     {}\n", command(["replay", file, "--step"])));
-                out.push_str(&format!("how likely      {}\n", command(["odds", file])));
+                out.push_str(&format!("probability     {}\n", command(["odds", file])));
             }
             if law(outcome) != law(&record.outcome) {
                 out.push_str(&format!(
-                    "The invariants have changed; the record says: {}\n",
+                    "The invariants have changed; the recorded result was: {}\n",
                     ending(record, &record.outcome)
                 ));
             }
@@ -142,7 +142,7 @@ fn law(outcome: &Outcome) -> Option<&str> {
     outcome.violation.as_ref().map(|broken| broken.law.as_str())
 }
 
-/// What a run came to.
+/// Describes the result of a run.
 fn ending(record: &Record, outcome: &Outcome) -> String {
     match &outcome.violation {
         Some(broken) => {
@@ -155,12 +155,12 @@ fn ending(record: &Record, outcome: &Outcome) -> String {
 fn difference(file: &str, record: &Record, divergence: &Divergence) -> String {
     let show = |checkpoint: &Option<Checkpoint>| {
         checkpoint.map_or_else(
-            || "the run was over".to_owned(),
+            || "the run had ended".to_owned(),
             |c| format!("{} events, fingerprint {:016x}, at {}", c.events, c.fingerprint, c.at),
         )
     };
     let mut out = format!(
-        "then       {}\nnow        {}\n\nDIVERGED after {} ({} events agree)\n  recorded  {}\n  now       {}\n",
+        "then       {}\nnow        {}\n\nDIVERGED after {} ({} events match)\n  recorded  {}\n  now       {}\n",
         ending(record, &record.outcome),
         ending(record, &divergence.outcome),
         divergence.agreed_until,
@@ -171,8 +171,8 @@ fn difference(file: &str, record: &Record, divergence: &Divergence) -> String {
     let build = crate::build_identity();
     if record.build != build {
         out.push_str(&format!(
-            "The models have changed: the record was made by {}, and this is {build}. The scenario is the same, the run is \
-             today's.\n",
+            "The models have changed: the run was recorded by {}, and this is {build}. The scenario is the \
+             same, but this build runs it differently.\n",
             record.build
         ));
         if let Some(commit) = commit(&record.build) {
@@ -183,14 +183,14 @@ fn difference(file: &str, record: &Record, divergence: &Divergence) -> String {
         }
         return out;
     }
-    // The record has no events to compare with, but a run that does not repeat itself can be caught in the act.
+    // The recording has no events to compare with, but running twice can expose non-determinism.
     let make = || Run::new(record.scenario.clone(), record.seeds, &record.schedule);
     let parted = divergence.found.or(divergence.recorded).map_or(Instant::MAX, |checkpoint| checkpoint.at);
     let (same, words) = doctor::examine(&make, parted);
     if same {
         out.push_str(
-            "The build calls itself the same, and two runs of it agree with each other up to there, event by event: the \
-             record was made from other sources of the same version.\n",
+            "The build has the same name, and two runs of it are identical up to that point, so the recording \
+             was made from different sources with the same version.\n",
         );
     } else {
         out.push_str(&words);
@@ -198,7 +198,7 @@ fn difference(file: &str, record: &Record, divergence: &Divergence) -> String {
     out
 }
 
-/// The commit in the name of a build, such as `faultline 0.1.0 (35fe9e5)`.
+/// Extracts the commit from a build name such as `faultline 0.1.0 (35fe9e5)`.
 fn commit(build: &str) -> Option<&str> {
     let (_, named) = build.split_once('(')?;
     let commit = named.split([',', ')']).next()?;

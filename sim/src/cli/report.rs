@@ -1,4 +1,4 @@
-//! `sim report`.
+//! `sim report`: writes a run as an HTML report, a trace or metrics.
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -22,7 +22,7 @@ use crate::report::command::command;
 
 const DEFAULT_SCENARIO: &str = "stretch-cluster";
 
-/// `sim report`.
+/// Arguments of `sim report`.
 #[derive(Debug, Args)]
 pub struct ReportArgs {
     /// Built-in scenario, scenario file or replay file.

@@ -1,4 +1,4 @@
-//! `sim run`.
+//! `sim run`: runs one scenario.
 
 use std::io::{self, Write};
 
@@ -12,10 +12,10 @@ use crate::report::parts::Parts;
 
 const DEFAULT_SCENARIO: &str = "stretch-cluster";
 
-/// Runs a scenario once and tells what happened.
+/// Runs a scenario once and prints the report.
 ///
 /// # Errors
-/// The input is bad, or the output cannot be written.
+/// The input is invalid, or the output cannot be written.
 pub(super) fn run(args: &RunArgs) -> Result<Exit, Failure> {
     let mut out = io::BufWriter::new(output::report(args.flags.output.format));
     let chosen =

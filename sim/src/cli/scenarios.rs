@@ -1,4 +1,4 @@
-//! `sim scenarios`.
+//! `sim scenarios`: lists, prints and validates scenarios.
 
 use std::io::Write;
 use std::path::PathBuf;
@@ -12,14 +12,14 @@ use super::set::SetArgs;
 use super::{Exit, Failure, input, output};
 use crate::report::text;
 
-/// What to do with scenarios.
+/// Subcommands of `sim scenarios`.
 #[derive(Debug, Subcommand)]
 pub enum ScenariosCommand {
-    /// Names and what each is for.
+    /// List the built-in scenarios with a summary of each.
     List,
-    /// Print one as a file, to be changed and run.
+    /// Print a scenario as a file that you can edit and run.
     Show {
-        /// Its name.
+        /// Name of the scenario.
         name: String,
         /// Settings to override.
         #[command(flatten)]
@@ -27,13 +27,13 @@ pub enum ScenariosCommand {
     },
     /// List the keys of `--set` and `--vary`, with their effective values in a scenario or in your own cluster.
     Settings(Box<SettingsArgs>),
-    /// Print the JSON Schema of scenario files, with which editors complete and check them.
+    /// Print the JSON Schema of scenario files, for completion and validation in editors.
     Schema,
     /// The same as `sim import`.
     Import(Box<ImportArgs>),
-    /// Check scenario files. Of a single one, print what it means.
+    /// Validate scenario files. For a single file, also print a summary.
     Check {
-        /// The files.
+        /// Scenario files.
         #[arg(required = true, value_name = "FILE")]
         files: Vec<PathBuf>,
     },
@@ -44,7 +44,7 @@ pub enum ScenariosCommand {
 pub struct SettingsArgs {
     /// A built-in scenario or a scenario file. Default: `stretch-cluster`.
     pub scenario: Option<String>,
-    /// Or an operator's own files.
+    /// Configuration files of the user's own cluster.
     #[command(flatten)]
     pub cluster: ClusterArgs,
 }
@@ -78,7 +78,7 @@ pub(super) fn scenarios(command: &ScenariosCommand) -> Result<Exit, Failure> {
     Ok(Exit::Clean)
 }
 
-/// Checks all files, whatever is wrong with the first ones.
+/// Validates all files, continuing after errors.
 fn check(files: &[PathBuf], out: &mut impl Write) -> Result<Exit, Failure> {
     let mut wrong = Vec::new();
     for file in files {
@@ -97,7 +97,7 @@ fn check(files: &[PathBuf], out: &mut impl Write) -> Result<Exit, Failure> {
     if wrong.is_empty() { Ok(Exit::Clean) } else { Err(input::list(&wrong)) }
 }
 
-/// Up to the first full stop that ends a sentence, in one line.
+/// Returns the first sentence, on one line.
 fn first_sentence(text: &str) -> String {
     let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
     line.find(". ").map_or(line.as_str(), |end| &line[..=end]).to_owned()

@@ -1,17 +1,17 @@
-//! Scripts that a script calls or reads in.
+//! Finds the scripts and settings files that a shell script calls or sources.
 
 use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::input;
 
-/// How scripts end, and files with settings for them.
+/// File extensions of scripts and their settings files.
 const ENDINGS: &[&str] = &[".sh", ".bash", ".env", ".conf", ".cfg", ".ini", ".yaml", ".yml", ".properties"];
 
-/// Most scripts that are looked for.
+/// Maximum number of files to load.
 const MAX_SCRIPTS: usize = 32;
 
-/// The scripts and settings that a text names and that lie where it says, seen from its own folder; and those that they name.
+/// Loads the scripts and settings files that `text` refers to, recursively. Paths are relative to the referring file.
 pub(super) fn beside(file: &Path, text: &str) -> BTreeMap<String, String> {
     let mut found = BTreeMap::new();
     let mut texts = vec![(file.to_owned(), text.to_owned())];
@@ -26,7 +26,7 @@ pub(super) fn beside(file: &Path, text: &str) -> BTreeMap<String, String> {
             {
                 continue;
             }
-            // A library names what lies beside itself.
+            // A library refers to files next to itself.
             let from = |file: &Path| {
                 ["", "../", "../../"]
                     .map(|up| file.with_file_name(format!("{up}{path}")))
@@ -43,7 +43,8 @@ pub(super) fn beside(file: &Path, text: &str) -> BTreeMap<String, String> {
     found
 }
 
-/// Words of a script that are paths of others, without what only a shell knows: `lib/net.sh` of `"$(dirname "$0")/lib/net.sh"`.
+/// Returns the paths of other scripts in `text`, without shell expansions: `lib/net.sh` for `"$(dirname
+/// "$0")/lib/net.sh"`.
 fn named(text: &str) -> Vec<String> {
     let is_script = |word: &&str| ENDINGS.iter().any(|ending| word.ends_with(ending));
     let known = |word: &str| {
@@ -69,7 +70,7 @@ fn scripts_are_found_by_what_a_shell_would_call() {
     write("b.sh", "./a.sh");
     let found = beside(&folder.path().join("main.sh"), "./a.sh\n./missing.sh");
     assert_eq!(found.into_keys().collect::<Vec<_>>(), ["a.sh", "b.sh"]);
-    // What a library reads in lies beside that.
+    // Files that a library sources are next to that library.
     std::fs::create_dir_all(folder.path().join("lib")).unwrap();
     write("lib/all.sh", ". \"$HERE/net.sh\"\nCONFIG=\"${1:-$HERE/drill.yaml}\"");
     write("lib/net.sh", "true");

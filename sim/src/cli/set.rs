@@ -88,13 +88,13 @@ fn describe(before: &Scenario, after: &Scenario) -> String {
 }
 
 impl ClusterArgs {
-    /// Returns whether files of an own cluster were named.
+    /// Returns whether any of the user's cluster files were given.
     pub(super) fn has_files(&self) -> bool {
         !self.cluster.is_empty() || !self.server_properties.is_empty() || self.mm2_properties.is_some()
     }
 
-    /// Returns the scenario to run, with `--set` and the other overrides applied: `named` or else `default`; with an
-    /// operator's files their cluster, under the faults of `named` if that is given.
+    /// Returns the scenario to run, with `--set` and the other overrides applied: `named`, or else `default`. If the
+    /// user's files are given, returns their cluster, with the faults of `named` if that is given.
     ///
     /// # Errors
     /// There is no such scenario, a file cannot be read, or an override is invalid.

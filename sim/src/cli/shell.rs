@@ -1,4 +1,4 @@
-//! `sim completions` and `sim man`: what a shell and `man` know of the commands.
+//! `sim completions` and `sim man`: generate shell completions and man pages.
 
 use std::path::PathBuf;
 
@@ -8,30 +8,30 @@ use clap_complete::Shell;
 use super::args::Cli;
 use super::{Exit, Failure, output};
 
-/// `sim completions`.
+/// Arguments of `sim completions`.
 #[derive(Debug, Args)]
 pub struct CompletionsArgs {
-    /// The shell.
+    /// Shell to generate completions for.
     pub shell: Shell,
-    /// The name that the program is called by.
+    /// Name under which the program is installed.
     #[arg(long, default_value = "sim")]
     pub name: String,
 }
 
-/// `sim man`.
+/// Arguments of `sim man`.
 #[derive(Debug, Args)]
 pub struct ManArgs {
-    /// Where the pages go, one for each command. The folder is made if it is not there.
-    #[arg(value_name = "FOLDER")]
+    /// Output directory, which is created if necessary.
+    #[arg(value_name = "DIR")]
     pub folder: PathBuf,
 }
 
-/// Prints the script by which a shell completes commands, flags and their values.
+/// Prints the completion script.
 ///
 /// # Errors
-/// The name cannot be that of a command.
+/// The name is not a valid command name.
 pub(super) fn completions(args: &CompletionsArgs) -> Result<Exit, Failure> {
-    // It becomes part of a script, where anything else would be run.
+    // The name is embedded in a script, where special characters would be executed.
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
     if args.name.is_empty()
         || !args.name.starts_with(|c: char| c.is_ascii_alphanumeric())
@@ -43,10 +43,10 @@ pub(super) fn completions(args: &CompletionsArgs) -> Result<Exit, Failure> {
     Ok(Exit::Clean)
 }
 
-/// Writes the manual pages.
+/// Writes the man pages.
 ///
 /// # Errors
-/// The folder cannot be written to.
+/// The directory cannot be written to.
 pub(super) fn man(args: &ManArgs) -> Result<Exit, Failure> {
     let bad = |error: std::io::Error| Failure::Input(format!("{}: {error}", args.folder.display()));
     std::fs::create_dir_all(&args.folder).map_err(bad)?;

@@ -1,4 +1,4 @@
-//! `sim shrink`.
+//! `sim shrink`: minimises a failing run.
 
 use std::fmt::Write as _;
 use std::io::{self, IsTerminal, Write};
@@ -36,37 +36,38 @@ use crate::report::violations::{known_defect, violated};
 use crate::run::Simulator;
 use crate::same_cause::SameCause;
 
-/// `sim shrink`.
+/// Arguments of `sim shrink`.
 #[derive(Debug, Args)]
 pub struct ShrinkArgs {
     /// A replay file of a failing run.
     #[arg(required_unless_present = "scenario", conflicts_with = "scenario")]
     pub file: Option<PathBuf>,
-    /// Instead of a file: a built-in scenario or a scenario file, with `--seed`.
+    /// Shrink a run of this built-in scenario or scenario file instead of a replay file. Needs `--seed`.
     #[arg(long, value_name = "NAME|FILE", requires = "seed")]
     pub scenario: Option<String>,
-    /// The seed of the scenario.
+    /// Seed for `--scenario`.
     #[arg(long, requires = "scenario")]
     pub seed: Option<u64>,
-    /// The seed of the start-up, if it is another one.
+    /// Separate seed for the warm-up.
     #[arg(long, requires = "scenario")]
     pub start_up_seed: Option<u64>,
-    /// What is wrong has to stay the same too, numbers aside, not only the law.
+    /// Require the same violation message (ignoring numbers), not just the same invariant.
     #[arg(long)]
     pub same_signature: bool,
     /// Accept any cause for a failed expectation on loss or outage, and lower the replication factor, min ISR and `acks` too.
     #[arg(long)]
     pub any_cause: bool,
-    /// Where to write the replay file; the scenario file goes beside it as `*.yaml`. Default: `*.min.flt` beside the file given.
+    /// Output replay file; the scenario is written next to it as `*.yaml`. Default: `*.min.flt` next to the input.
     #[arg(long, short, visible_alias = "output", value_name = "FILE")]
     pub out: Option<PathBuf>,
-    /// How long it may take. If that cuts it off, the result depends on the machine, and the output says so.
+    /// Time limit. If it is reached, the result depends on the machine's speed, and the output notes that.
     #[arg(long, value_name = "SPAN", default_value = "60s", default_value_if("runs", ArgPredicate::IsPresent, None))]
     pub budget: Option<String>,
-    /// How many runs it may take; the result is then the same everywhere. Unless `--budget` is given too, time is no bound.
+    /// Maximum number of runs, which gives the same result on every machine. Disables the time limit unless `--budget`
+    /// is given too.
     #[arg(long, value_name = "N")]
     pub runs: Option<u64>,
-    /// Runs at a time; 0 is one per core. The result does not depend on it.
+    /// Number of parallel runs; 0 means one per core. The result does not depend on it.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
     /// Output format.
@@ -80,13 +81,13 @@ pub struct ShrinkArgs {
     pub set: super::set::SetArgs,
 }
 
-/// What runs the candidates. A panic is an outcome like any other, and is shrunk like any other.
+/// Runs the candidates. A panic counts as a failure and is shrunk like any other.
 const SUBJECT: Guarded<Simulator> = Guarded(Simulator);
 
-/// Shrinks a failing run and writes what it comes to.
+/// Shrinks a failing run and writes the result.
 ///
 /// # Errors
-/// The input is bad, or something cannot be written.
+/// The input is invalid, or an output cannot be written.
 pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
     let began = Stopwatch::start();
     let budget = budget(args)?;
@@ -96,7 +97,7 @@ pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
         let text = given.case.scenario.to_yaml();
         let errors = Scenario::parse("its scenario", &text).err().unwrap_or_default();
         let errors: Vec<String> = errors.iter().map(ToString::to_string).collect();
-        let what = format!("{}: no scenario file can say this: {}", given.what, errors.join("; "));
+        let what = format!("{}: cannot be written as a scenario file: {}", given.what, errors.join("; "));
         return Err(Failure::Input(what));
     }
     let Ok(outcome) =
@@ -109,7 +110,7 @@ pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
     };
     let target = Target {
         law: broken.law.clone(),
-        // Two panics have nothing in common but that.
+        // Unrelated panics share an id, so always compare their signatures.
         signature: (args.same_signature || broken.law == PANIC).then(|| broken.signature()),
         seeds: given.case.seeds,
     };
@@ -129,7 +130,7 @@ pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
         if is_interrupted {
             return Ok(Exit::Interrupted);
         }
-        return Err(Failure::Input("the budget ended with the first run; give a longer one with --budget".to_owned()));
+        return Err(Failure::Input("the budget ran out during the first run; raise --budget".to_owned()));
     };
     let files = write_files(&given, &shrunk, &out)?;
     let cause = subject
@@ -149,22 +150,22 @@ pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
 
 fn budget(args: &ShrinkArgs) -> Result<Option<Duration>, Failure> {
     let Some(text) = &args.budget else { return Ok(None) };
-    let span = length(text).filter(|span| span.as_ns() > 0).ok_or_else(|| {
-        Failure::Input(format!("--budget {text}: expected a number above zero with a unit, such as 60s or 5m"))
-    })?;
+    let span = length(text)
+        .filter(|span| span.as_ns() > 0)
+        .ok_or_else(|| Failure::Input(format!("--budget {text}: expected a positive duration, such as 60s or 5m")))?;
     Ok(Some(Duration::from_nanos(span.as_ns())))
 }
 
-/// What is to be shrunk.
+/// The failing run to shrink.
 struct Given {
     case: Case,
-    /// The law that the record says it broke.
+    /// The invariant that was violated according to the replay file.
     law: Option<String>,
-    /// For people.
+    /// Description of the run, for messages.
     what: String,
-    /// Who recorded it.
+    /// The build that recorded it.
     build: Option<String>,
-    /// The file without its extension.
+    /// Path of the input without its extension.
     stem: PathBuf,
 }
 
@@ -184,10 +185,11 @@ impl Given {
                 build: None,
             });
         }
-        let file = args.file.as_deref().ok_or_else(|| Failure::Input("no replay file is given".to_owned()))?;
+        let file =
+            args.file.as_deref().ok_or_else(|| Failure::Input("expected a replay file or --scenario".to_owned()))?;
         args.set.refuse_for_replay(file.display())?;
         if args.changes.is_any() {
-            let what = "--duration, --topics, --partitions, --rate change a scenario, not a record";
+            let what = "--duration, --topics, --partitions and --rate apply to a scenario, not to a replay file";
             return Err(Failure::Input(format!("{}: {what}", file.display())));
         }
         let record = input::record(file)?;
@@ -200,17 +202,17 @@ impl Given {
         })
     }
 
-    /// Where the replay file goes.
+    /// Returns the path of the output replay file.
     fn out(&self, args: &ShrinkArgs) -> Result<PathBuf, Failure> {
         let mut beside = self.stem.clone().into_os_string();
         beside.push(".min.flt");
         let out = args.out.clone().unwrap_or_else(|| PathBuf::from(beside));
         if out.extension().is_some_and(|extension| extension == "yaml") {
-            let what = "expected the name of a replay file, such as small.flt; the scenario file goes beside it";
+            let what = "expected the name of a replay file, such as small.flt; the scenario file is written next to it";
             return Err(Failure::Input(format!("--out {}: {what}", out.display())));
         }
         if args.file.as_deref() == Some(&*out) {
-            return Err(Failure::Input(format!("--out {}: would overwrite the record itself", out.display())));
+            return Err(Failure::Input(format!("--out {}: would overwrite the input file", out.display())));
         }
         Ok(out)
     }
@@ -221,7 +223,7 @@ impl Given {
             None => "no invariant or expectation failed".to_owned(),
         };
         let mut text = match &self.law {
-            Some(law) => format!("{}: the record says that it violated {law}, but with this build {found}", self.what),
+            Some(law) => format!("{}: the recorded run violated {law}, but with this build {found}", self.what),
             None => format!("{}: nothing to shrink: {found}", self.what),
         };
         let here = crate::build_identity();
@@ -232,7 +234,7 @@ impl Given {
     }
 }
 
-/// `R-ACK-RULE at +7.006 s`, on the clock of all other reports: from the end of the warm-up.
+/// Formats a violation as `R-ACK-RULE at +7.006 s`, counted from the end of the warm-up as in other reports.
 fn when(violation: &BrokenLaw, scenario: &Scenario) -> String {
     format!("{} at {}", models::laws::Law::label_of(&violation.law), since_warm_up(violation, scenario))
 }
@@ -245,7 +247,7 @@ fn schedule(case: &Case) -> Schedule {
     Schedule::new(case.scenario.faults.clone())
 }
 
-/// A bar on a terminal, lines elsewhere.
+/// Progress display: a spinner on a terminal, otherwise lines.
 struct Progress {
     bar: ProgressBar,
     is_terminal: bool,
@@ -304,7 +306,7 @@ struct Files {
     scenario: PathBuf,
 }
 
-/// Runs the smallest case once more, for its checkpoints, and writes both files.
+/// Runs the smallest case again to record its checkpoints, and writes both files.
 fn write_files(given: &Given, shrunk: &Shrunk, out: &Path) -> Result<Files, Failure> {
     let mut scenario = shrunk.case.scenario.clone();
     let name = &given.case.scenario.name;
@@ -321,7 +323,7 @@ fn write_files(given: &Given, shrunk: &Shrunk, out: &Path) -> Result<Files, Fail
     });
     let violation = outcome.violation.as_ref();
     if violation != Some(&shrunk.broken) {
-        let error = anyhow::anyhow!("the smallest case ends otherwise when repeated: {violation:?}");
+        let error = anyhow::anyhow!("the smallest case ended differently when repeated: {violation:?}");
         return Err(Failure::Internal(error));
     }
     let files = Files { record: out.to_owned(), scenario: out.with_extension("yaml") };
@@ -337,7 +339,7 @@ fn path(file: &Path) -> String {
     file.display().to_string()
 }
 
-/// The comment on top of the scenario file.
+/// Returns the header comment of the scenario file.
 fn head(given: &Given, shrunk: &Shrunk, files: &Files) -> String {
     let mut out = format!("# Shrunk by `sim shrink` from {}.\n", given.what);
     let _ = writeln!(out, "# Violates {}:", when(&shrunk.broken, &shrunk.case.scenario));
@@ -351,7 +353,7 @@ fn head(given: &Given, shrunk: &Shrunk, files: &Files) -> String {
     out
 }
 
-/// What can be said of the result, a line each.
+/// Describes the minimality and robustness of the result, one line each.
 fn qualities(shrunk: &Shrunk) -> Vec<String> {
     let mut lines = Vec::new();
     lines.push(match shrunk.minimal {
@@ -362,7 +364,7 @@ fn qualities(shrunk: &Shrunk) -> Vec<String> {
             many(minimal.clients as u64, "client"),
             if minimal.robustly { ", or does not survive an extra idle client" } else { "" },
         ),
-        None => "not verified to be 1-minimal: it was cut off before that".to_owned(),
+        None => "not verified to be 1-minimal: the budget ran out first".to_owned(),
     });
     if let Some(robustness) = shrunk.robustness {
         let (hits, seeds) = robustness.seeds;
@@ -371,12 +373,12 @@ fn qualities(shrunk: &Shrunk) -> Vec<String> {
         lines.push(format!("{word}: {stands} with an extra idle client; fails with {hits} of {seeds} other seeds"));
     }
     if shrunk.cut {
-        lines.push("cut off before the end: a larger budget may give a smaller case".to_owned());
+        lines.push("stopped early: a larger budget may give a smaller case".to_owned());
     }
     lines
 }
 
-/// What is said in the end.
+/// The final report.
 struct Told<'a> {
     given: &'a Given,
     shrunk: &'a Shrunk,
@@ -386,7 +388,7 @@ struct Told<'a> {
 }
 
 impl Told<'_> {
-    /// Figures before and after.
+    /// Returns the sizes before and after shrinking. The labels are also JSON keys.
     fn figures(&self) -> Vec<(&'static str, [String; 2])> {
         let sizes = [Size::of(&self.given.case.scenario), Size::of(&self.shrunk.case.scenario)];
         let figure = |show: fn(&Size) -> String| sizes.each_ref().map(show);

@@ -1,4 +1,4 @@
-//! A sign of life of long work, on standard error.
+//! Progress display for long-running work, on standard error.
 
 use std::io::{IsTerminal, stderr};
 use std::sync::{Mutex, PoisonError};
@@ -9,15 +9,15 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use super::output;
 use super::stopwatch::Stopwatch;
 
-/// What ends sooner shows nothing.
+/// Delay before any progress is shown.
 const PATIENCE: Duration = Duration::from_secs(1);
-/// Between two lines where there is no terminal.
+/// Interval between progress lines when there is no terminal.
 const LINE_EVERY: Duration = Duration::from_secs(15);
 
-/// How far work of a known length is: a bar on a terminal, a line now and then elsewhere.
+/// Progress of work with a known length: a bar on a terminal, otherwise an occasional line.
 pub(super) struct SignOfLife {
     bar: ProgressBar,
-    /// What is counted.
+    /// Plural noun for the unit of progress.
     of: &'static str,
     since: Stopwatch,
     /// When the next line is due.
@@ -25,7 +25,7 @@ pub(super) struct SignOfLife {
 }
 
 impl SignOfLife {
-    /// Nothing of `total` is done.
+    /// Creates a display at 0 of `total`.
     pub(super) fn new(total: u64, of: &'static str) -> Self {
         let bar = ProgressBar::with_draw_target(Some(total), ProgressDrawTarget::hidden());
         if let Ok(style) = ProgressStyle::with_template("{elapsed_precise} [{wide_bar}] {pos}/{len} {msg}, {eta} left")
@@ -36,7 +36,7 @@ impl SignOfLife {
         Self { bar, of, since: Stopwatch::start(), next_line: Mutex::new(LINE_EVERY) }
     }
 
-    /// So much is done in all. There may turn out to be more than was expected.
+    /// Sets the position, raising the total if it is exceeded.
     pub(super) fn reached(&self, position: u64) {
         self.bar.set_length(self.bar.length().unwrap_or(0).max(position));
         self.bar.set_position(position);
@@ -48,18 +48,18 @@ impl SignOfLife {
         self.bar.set_length(self.bar.length().unwrap_or(0).max(self.bar.position() + count));
     }
 
-    /// One more is done.
+    /// Advances by one.
     pub(super) fn one_more(&self) {
         self.bar.inc(1);
         self.show();
     }
 
-    /// Prints something without tearing the bar.
+    /// Calls `print` with the bar hidden.
     pub(super) fn aside<T>(&self, print: impl FnOnce() -> T) -> T {
         self.bar.suspend(print)
     }
 
-    /// Clears the bar, and says how far the work has come: `7 of 20 runs`.
+    /// Clears the bar and returns the final position, such as `7 of 20 runs`.
     pub(super) fn end(self) -> String {
         self.text()
     }

@@ -1,4 +1,4 @@
-//! Ctrl-C and SIGTERM, by which people and supervisors end long work early.
+//! Handles Ctrl-C and SIGTERM, which stop long-running work early.
 
 use std::io;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -9,7 +9,7 @@ use signal_hook::flag;
 
 use super::Failure;
 
-/// What this process was told.
+/// Whether a signal has arrived, and which.
 #[derive(Debug, Default)]
 struct Told {
     to_end: Arc<AtomicBool>,
@@ -18,17 +18,17 @@ struct Told {
 
 static TOLD: OnceLock<Told> = OnceLock::new();
 
-/// Set by the first signal; the second ends the process at once. A command may consist of several parts that ask for it.
+/// Returns a flag that the first signal sets; a second signal exits immediately. The handlers are installed only once.
 ///
 /// # Errors
-/// Signals cannot be listened to.
+/// The signal handlers cannot be installed.
 pub(super) fn interruptible() -> Result<Arc<AtomicBool>, Failure> {
     if let Some(told) = TOLD.get() {
         return Ok(told.to_end.clone());
     }
     let told = TOLD.get_or_init(Told::default);
     let listen = |signal| -> io::Result<()> {
-        // In this order: what ends the process looks whether it was told before.
+        // Order matters: the shutdown handler must test the flag before this signal sets it.
         flag::register_conditional_shutdown(signal, status_after(signal).into(), told.to_end.clone())?;
         flag::register_usize(signal, told.by.clone(), signal as usize)?;
         flag::register(signal, told.to_end.clone())?;
@@ -38,13 +38,13 @@ pub(super) fn interruptible() -> Result<Arc<AtomicBool>, Failure> {
     Ok(told.to_end.clone())
 }
 
-/// The exit status of work that ended early.
+/// Returns the exit status for interrupted work.
 pub(super) fn status() -> u8 {
     let by = TOLD.get().map_or(0, |told| told.by.load(Ordering::Relaxed));
     status_after(if by == SIGTERM as usize { SIGTERM } else { SIGINT })
 }
 
-/// As shells count it.
+/// Returns 128 plus the signal number, as shells do.
 fn status_after(signal: i32) -> u8 {
     128 + signal as u8
 }

@@ -1,19 +1,23 @@
-//! The machine's clock: for rates, `--for` and `--budget`, never for a run.
-#![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "how long a user waits is no part of a run")]
+//! Wall-clock time, for rates, `--for` and `--budget`. Never used inside a run.
+#![expect(
+    clippy::disallowed_types,
+    clippy::disallowed_methods,
+    reason = "wall-clock time is not part of a simulated run"
+)]
 
 use std::time::{Duration, Instant};
 
-/// Real time since a command began, or went on.
+/// Wall-clock time since a command started or resumed.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::cli) struct Stopwatch(Instant);
 
 impl Stopwatch {
-    /// From now on.
+    /// Starts measuring.
     pub(in crate::cli) fn start() -> Self {
         Self(Instant::now())
     }
 
-    /// Until now.
+    /// Returns the time since the start.
     pub(in crate::cli) fn elapsed(self) -> Duration {
         self.0.elapsed()
     }

@@ -1,4 +1,4 @@
-//! `sim survey`: many seeds of one scenario with its own faults and expectations, and what they reached.
+//! `sim survey`: a seed sweep of one scenario with its own faults and expectations.
 
 use std::cell::RefCell;
 use std::fmt::Write as _;
@@ -26,32 +26,32 @@ use crate::fuzz::spec::{Spec, Strategy};
 use crate::kernel::{Observer, QueueKind};
 use crate::run::{Finished, Run};
 
-/// `sim survey`.
+/// Arguments of `sim survey`.
 #[derive(Debug, Args)]
 pub struct SurveyArgs {
-    /// The name of a built-in scenario, or a scenario file. Default: `stretch-cluster`.
+    /// A built-in scenario or a scenario file. Default: `stretch-cluster`.
     ///
-    /// With files of your own cluster, its faults hit that cluster.
+    /// If you also pass your own cluster's files, the scenario's faults are applied to that cluster.
     pub scenario: Option<String>,
-    /// Or an operator's own files.
+    /// Configuration files of the user's own cluster.
     #[command(flatten)]
     pub cluster: ClusterArgs,
     /// Seeds `A..B`, B excluded.
     #[arg(long, default_value = "0..200", value_parser = seeds)]
     pub seeds: (u64, u64),
-    /// Runs at a time; 0 is one per core.
+    /// Number of parallel runs; 0 means one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
-    /// The event queue: wheel, binary-heap, 4-ary-heap or radix-heap. It changes how fast runs are and nothing else.
-    #[arg(long, value_name = "KIND", default_value = QueueKind::default().name(), value_parser = queue)]
+    /// Event queue implementation: wheel, binary-heap, 4-ary-heap or radix-heap. Affects only speed.
+    #[arg(long, hide = true, value_name = "KIND", default_value = QueueKind::default().name(), value_parser = queue)]
     pub queue: QueueKind,
     /// Also list every invariant with its number of checks.
-    #[arg(long, short_alias = 'v', visible_alias = "verbose")]
+    #[arg(long = "invariants", alias = "laws", short_alias = 'v', visible_alias = "verbose")]
     pub laws: bool,
-    /// What is written, besides the report.
+    /// Output files.
     #[command(flatten)]
     pub outputs: Outputs,
-    /// What happens, if not what the scenario says.
+    /// Faults that replace the scenario's own.
     #[command(flatten)]
     pub cut: CutArgs,
     /// Changes to the scenario.
@@ -67,10 +67,11 @@ fn queue(word: &str) -> Result<QueueKind, String> {
     QueueKind::parse(word).ok_or_else(|| format!("there is no such queue; expected one of: {all}"))
 }
 
-/// Runs each seed from its beginning, and adds up what the laws judged.
+/// Runs each seed from the start, and sums the checks of each invariant.
 struct Surveyor {
     queue: QueueKind,
-    /// By law: facts judged, and breaches that the settings permit. In the order of the laws.
+    /// For each invariant, in catalogue order: its id, the number of checks, and the violations that the configuration
+    /// allows.
     judged: Mutex<Vec<(&'static str, u64, u64)>>,
 }
 
@@ -103,7 +104,7 @@ impl Runner for Surveyor {
 }
 
 impl Surveyor {
-    /// Nothing where all seeds had been run before.
+    /// Formats the totals; empty if all seeds had already been run.
     fn text(self) -> String {
         let all = self.judged.into_inner().unwrap_or_else(PoisonError::into_inner);
         if all.is_empty() {
@@ -117,10 +118,10 @@ impl Surveyor {
     }
 }
 
-/// Runs many seeds and prints what they reached.
+/// Runs many seeds and prints the summary.
 ///
 /// # Errors
-/// The input is bad, or the output cannot be written.
+/// The input is invalid, or the output cannot be written.
 pub(super) fn survey(args: &SurveyArgs) -> Result<Exit, Failure> {
     let mut chosen =
         args.cluster.choose_with_wan(args.scenario.as_deref(), "stretch-cluster", args.cut.cut.is_some())?;

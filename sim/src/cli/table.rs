@@ -1,13 +1,13 @@
-//! Tables whose rows come one by one, over minutes or hours.
+//! Tables whose rows are printed one by one, over minutes or hours.
 //!
-//! Where a terminal is too narrow for all columns, a row becomes a block with a line for each field: wrapped cells of a few letters each
-//! could not be read.
+//! If the terminal is too narrow for all columns, each row becomes a block with one line per field, because wrapped
+//! narrow cells would be unreadable.
 
 use std::io::{self, Write};
 
 use super::output;
 
-/// A column: its head, its width, and on which side its cells stand.
+/// A column's heading, width and alignment.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Column {
     head: &'static str,
@@ -15,12 +15,12 @@ pub(super) struct Column {
     is_number: bool,
 }
 
-/// A column of words.
+/// Returns a left-aligned text column.
 pub(super) const fn words(head: &'static str, width: usize) -> Column {
     Column { head, width, is_number: false }
 }
 
-/// A column of numbers.
+/// Returns a right-aligned numeric column.
 pub(super) const fn numbers(head: &'static str, width: usize) -> Column {
     Column { head, width, is_number: true }
 }
@@ -29,23 +29,23 @@ pub(super) const fn numbers(head: &'static str, width: usize) -> Column {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Table {
     columns: &'static [Column],
-    /// Whether each row is a line.
+    /// Whether each row is one line rather than a block.
     has_lines: bool,
 }
 
 impl Table {
-    /// A table that fits where standard output goes.
+    /// Creates a table that fits standard output.
     pub(super) fn new(columns: &'static [Column]) -> Self {
         Self::within(columns, output::width())
     }
 
-    /// `width`: columns of the terminal; `None` where nobody reads along.
+    /// Creates a table for a terminal of `width` columns; `None` means unlimited.
     fn within(columns: &'static [Column], width: Option<usize>) -> Self {
         let wanted: usize = columns.iter().map(|column| column.width + 1).sum();
         Self { columns, has_lines: width.is_none_or(|width| wanted <= width + 1) }
     }
 
-    /// Writes the heads of the columns, if there are columns.
+    /// Writes the column headings, unless rows are printed as blocks.
     pub(super) fn head(&self, out: &mut impl Write) -> io::Result<()> {
         if self.has_lines {
             self.line(&self.columns.iter().map(|column| column.head).collect::<Vec<_>>(), out)
@@ -54,7 +54,7 @@ impl Table {
         }
     }
 
-    /// Writes a row: a cell for each column.
+    /// Writes a row with one cell per column.
     pub(super) fn row(&self, cells: &[impl AsRef<str>], out: &mut impl Write) -> io::Result<()> {
         if self.has_lines {
             return self.line(cells, out);

@@ -1,4 +1,4 @@
-//! Makes one run and prints what happened, for people or for programs.
+//! Executes one run and prints its report as text or JSON Lines.
 
 use std::io::Write;
 use std::ops::ControlFlow;
@@ -20,24 +20,24 @@ use crate::report::outcome::Reporter;
 use crate::report::{text, verdict};
 use crate::run::{Finished, Run};
 
-/// What is printed of a run.
+/// Output flags of a run.
 #[derive(Clone, Debug, Args)]
 pub struct OutputFlags {
     /// Output format.
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub format: Format,
-    /// With `--format json`: leave the observations out, hundreds of megabytes, and print what they came to.
+    /// With `--format json`: omit the observations, which can be hundreds of megabytes, and print only the results.
     #[arg(long)]
     pub no_observations: bool,
     /// Print only the verdict, and nothing if it is PASS.
     #[arg(long, short)]
     pub quiet: bool,
     /// Print every invariant, expectation and cause, and the ignored settings.
-    #[arg(long, short_alias = 'v', visible_alias = "verbose", conflicts_with = "quiet")]
+    #[arg(long = "invariants", alias = "laws", short_alias = 'v', visible_alias = "verbose", conflicts_with = "quiet")]
     pub laws: bool,
 }
 
-/// A run that was reported.
+/// Result of a run that has been reported.
 pub(super) struct Ended {
     pub exit: Exit,
     pub finished: Finished,
@@ -107,7 +107,7 @@ pub(super) fn programs(plan: &Plan, flags: &RunFlags, out: impl Write) -> Result
     Ok(Ended { exit, answer: report.answer, finished })
 }
 
-/// Applies the gates to the answer. The function that it returns applies them to the exit status.
+/// Applies the gates to the answer, and returns a function that applies them to the exit status.
 fn enforce(answer: &mut Answer, flags: &RunFlags) -> impl Fn(Exit) -> Exit + use<> {
     let limits = flags.gate.limits();
     let fails = limits.first_failure(&answer.metrics()).is_some();
@@ -120,7 +120,7 @@ fn begin(plan: &Plan, flags: &RunFlags) -> Run {
     if flags.keep_going || flags.journal.is_some() { run.beyond_violations() } else { run }
 }
 
-/// Runs to the end, with a sign of life if that takes long.
+/// Runs to the end, showing progress if that takes long.
 pub(super) fn finish(run: Run, watcher: &mut impl Observer) -> (Finished, Vec<Checkpoint>) {
     let mut checkpoints = Vec::new();
     let seconds = |at: Instant| (at - Instant::ZERO).as_ms() / 1_000;

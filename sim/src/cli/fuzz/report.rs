@@ -1,4 +1,4 @@
-//! What `sim fuzz` prints at its end, and the JSON summary.
+//! The final report of `sim fuzz`, and the JSON summary.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -19,13 +19,13 @@ use crate::report::command::command;
 use crate::report::violations::known_defect;
 use replay::story::many;
 
-/// How fast it went: of the cases that were run now, not of those that an earlier campaign had finished.
+/// Throughput of this process. Cases finished by an earlier campaign are not counted.
 pub(super) struct Speed {
-    /// Cases.
+    /// Number of cases run.
     pub(super) cases: u64,
-    /// Inputs.
+    /// Number of inputs processed.
     pub(super) inputs: u64,
-    /// Real time.
+    /// Wall-clock time.
     pub(super) elapsed: Duration,
 }
 
@@ -36,12 +36,12 @@ impl Speed {
     }
 }
 
-/// What the cases of a campaign are called.
+/// Returns the plural noun for the campaign's cases.
 pub(super) fn cases(spec: &Spec) -> &'static str {
     if spec.configuration == Configuration::AsWritten { "runs" } else { "schedules" }
 }
 
-/// The report for people. Replay files lie in `folder`; `more` stands before the failures.
+/// Formats the text report. Replay files are in `folder`; `more` is printed before the failures.
 pub(super) fn text(
     spec: &Spec,
     summary: &Summary,
@@ -66,7 +66,7 @@ pub(super) fn text(
         Span::from_ns(summary.virtual_ns),
         summary.inputs
     );
-    // Two surveys are compared as they are printed.
+    // A survey omits the speed, so that the output of two surveys can be diffed.
     if speed.cases > 0 && spec.configuration != Configuration::AsWritten {
         let peak = memory::peak().map_or_else(String::new, |bytes| format!(", peak memory {} MiB", bytes >> 20));
         let _ = writeln!(
@@ -94,7 +94,7 @@ pub(super) fn text(
         };
         let (runs, Group { law, smallest, what, .. }) = (many(group.seeds, one), group);
         let law = models::laws::Law::label_of(law);
-        let _ = writeln!(out, "\n{law} in {runs}, the smallest seed is {smallest}{faults}: {what}");
+        let _ = writeln!(out, "\n{law} in {runs}; smallest seed {smallest}{faults}: {what}");
         if let Some(cause) = known_defect(&group.law, Instant::ZERO, defects) {
             let _ = writeln!(out, "  cause   {}", cause.text);
         }
@@ -105,11 +105,11 @@ pub(super) fn text(
             let _ = writeln!(out, "  shrink  {}", command(["shrink", &file]));
         }
     }
-    let _ = writeln!(out, "fingerprint of all {:016x}", summary.fingerprint);
+    let _ = writeln!(out, "campaign fingerprint {:016x}", summary.fingerprint);
     out
 }
 
-/// The summary for programs.
+/// Formats the JSON summary.
 pub(super) fn json(
     spec: &Spec,
     summary: &Summary,

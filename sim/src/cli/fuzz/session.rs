@@ -1,4 +1,4 @@
-//! A campaign that this process runs: what is kept, shown and reported of it.
+//! The state of a running campaign: stored results, progress display and final report.
 
 use std::collections::BTreeMap;
 use std::io::Write;
@@ -28,14 +28,14 @@ use crate::fuzz::{annotate, junit};
 use crate::report::answer;
 use crate::report::limits::Limits;
 
-/// The page within the output directory.
+/// File name of the HTML report in the output directory.
 const PAGE: &str = "index.html";
 
-/// A campaign that is being run by this process.
+/// A campaign that this process is running.
 pub(in crate::cli) struct Session {
     store: Option<Store>,
     results: BTreeMap<u64, CaseResult>,
-    /// Without an output directory: of each kind of failure the record of the smallest seed.
+    /// Without an output directory: the recording of the smallest seed in each failure group.
     records: BTreeMap<(String, String), (u64, Box<Record>)>,
     progress: Progress,
     stopwatch: Stopwatch,
@@ -43,7 +43,7 @@ pub(in crate::cli) struct Session {
     timed_out: bool,
     ran: (u64, u64),
     stopped: bool,
-    /// Of the cluster's settings.
+    /// Warnings about the cluster's settings.
     warnings: Vec<String>,
     not_simulated: Vec<String>,
     limits: Limits,
@@ -52,7 +52,7 @@ pub(in crate::cli) struct Session {
 }
 
 impl Session {
-    /// Begins, or goes on with what `outputs` has kept of it. `base` is the scenario that cases are drawn from.
+    /// Starts a campaign, or resumes the one stored in `outputs`. Cases are generated from `base`.
     ///
     /// # Errors
     /// The output directory cannot be used.
@@ -71,7 +71,8 @@ impl Session {
                 if store.begun_by() != spec.build {
                     let folder = folder.display();
                     output::say(format_args!(
-                        "{folder} was begun by {}, this is {}: what was run stays as it was, and the rest is run by this build",
+                        "{folder} was started by build {}, and this is {}: existing results are kept, and this \
+                         build runs the rest",
                         store.begun_by(),
                         spec.build
                     ));
@@ -142,7 +143,7 @@ impl Session {
         Ok(())
     }
 
-    /// Keeps the record of the smallest seed of each kind of failure.
+    /// Keeps the recording of the smallest seed in each failure group.
     fn hold(&mut self, result: &CaseResult, record: Option<Box<Record>>) {
         let (Some(failure), Some(record)) = (&result.failure, record) else { return };
         let key = (failure.law.clone(), failure.signature.clone());
@@ -151,7 +152,7 @@ impl Session {
         }
     }
 
-    /// Writes what was held, into the current directory. Returns why a file is missing.
+    /// Writes the kept recordings to the current directory. Returns the errors for those that could not be written.
     fn write_held(&mut self) -> Vec<Failure> {
         let mut missing = Vec::new();
         for (seed, record) in std::mem::take(&mut self.records).into_values() {
@@ -168,15 +169,15 @@ impl Session {
         missing
     }
 
-    /// The seeds that are finished, ascending.
+    /// Returns the finished seeds in ascending order.
     pub(in crate::cli) fn done(&self) -> Vec<u64> {
         self.results.keys().copied().collect()
     }
 
-    /// Reports. `more` stands before the failures.
+    /// Prints the report and writes the output files. `more` is printed before the failures.
     ///
     /// # Errors
-    /// Nothing was run.
+    /// No case was run.
     pub(in crate::cli) fn finish(
         mut self,
         outputs: &Outputs,
@@ -202,7 +203,7 @@ impl Session {
             let (path, text) =
                 (folder.join(PAGE), page::html(spec, &self.results, &summary, &impacts, repeat, folder, self.defects));
             match write_atomically(&path, text.as_bytes()) {
-                Ok(()) => output::say(format_args!("{} shows it", path.display())),
+                Ok(()) => output::say(format_args!("Wrote {}", path.display())),
                 Err(error) => missing.push(error.into()),
             }
         }
@@ -223,12 +224,12 @@ impl Session {
             missing.extend(write_atomically(path, text.as_bytes()).err().map(Failure::from));
         }
         if self.stopped {
-            let how = if folder.is_some() { "; the same command goes on from here" } else { "" };
+            let how = if folder.is_some() { "; run the same command to resume" } else { "" };
             writeln!(out, "interrupted{how}")?;
             return Ok(Exit::Interrupted.despite(missing));
         }
         if summary.cases == 0 {
-            return Err(Failure::Input("no schedule was run; give it more time with --for".to_owned()));
+            return Err(Failure::Input("no schedule was run; allow more time with --for".to_owned()));
         }
         let verdict = match (summary.panics, summary.failures) {
             (0, 0) => Exit::Clean,
@@ -248,7 +249,7 @@ fn wants_annotations(annotate: Option<Annotate>) -> bool {
 
 impl From<StoreError> for Failure {
     fn from(error: StoreError) -> Self {
-        // A directory that cannot be used is for the user to mend.
+        // An unusable directory is a problem for the user to fix.
         Self::Input(error.to_string())
     }
 }

@@ -17,7 +17,7 @@ use crate::cli::tally::Tally;
 use crate::report::answer::{Answer, Metrics};
 use crate::run::Run;
 
-/// Violated invariants that a cell names; further ones are counted.
+/// Maximum number of violated invariants that a cell names; the rest are counted.
 const MOST_NAMED: usize = 2;
 
 /// State of the cluster at the end of a run.
@@ -234,7 +234,7 @@ fn or(lines: Vec<String>, otherwise: &str) -> Vec<String> {
 /// Adds up how long each site's monitor shows a sum of 0, 1, or more.
 #[derive(Default)]
 struct Shown {
-    /// Since when which sum.
+    /// The current sum of each site, and the time since which it has been shown.
     now: BTreeMap<Arc<str>, (Instant, u32)>,
     times: BTreeMap<Arc<str>, [Span; 3]>,
 }

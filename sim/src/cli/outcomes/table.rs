@@ -109,7 +109,7 @@ impl Table {
         lines
     }
 
-    /// Returns the statements of `cell` for one aspect, and says so if an interrupt left it incomplete.
+    /// Returns the statements of `cell` for one aspect, with a note if an interrupt left it incomplete.
     pub(super) fn lines(&self, aspect: &Aspect, cell: &Cell) -> Vec<String> {
         match cell.tally.runs() {
             0 => vec!["not run".to_owned()],
