@@ -1,4 +1,4 @@
-//! What the metadata log comes to: brokers and partitions as of some record of it.
+//! The metadata image: the state of brokers and partitions at some offset of the metadata log.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -13,18 +13,18 @@ use crate::kafka::protocol::LeaderAndIsr;
 pub struct Registration {
     /// Its epoch.
     pub broker_epoch: i64,
-    /// Which life of its process.
+    /// The incarnation of the broker's process.
     pub incarnation: u64,
-    /// Whether it may not lead.
+    /// Whether it is fenced, and so may not lead.
     pub fenced: bool,
-    /// Whether it is about to stop.
+    /// Whether it is in controlled shutdown.
     pub shutting_down: bool,
-    /// Where its record stands.
+    /// Offset of the registration record.
     pub offset: u64,
 }
 
 impl Registration {
-    /// Whether it may lead and be in an ISR.
+    /// Returns whether the broker may lead and be in an ISR.
     pub fn is_active(&self) -> bool {
         !self.fenced && !self.shutting_down
     }
@@ -37,13 +37,14 @@ pub struct PartitionImage {
     pub replicas: Arc<[BrokerId]>,
     /// Its state.
     pub state: Arc<LeaderAndIsr>,
-    /// Replicas outside of the ISR that hold all that is committed (KIP-966).
+    /// Replicas outside the ISR that hold every committed record (KIP-966).
     pub eligible: Arc<[BrokerId]>,
-    /// Who led last, while nobody leads: may lead again if there is neither an ISR nor an eligible replica.
+    /// The last leader of a leaderless partition. It may lead again if the ISR and the eligible replicas are both
+    /// empty.
     pub last_known_leader: Option<BrokerId>,
 }
 
-/// See the module.
+/// The brokers and partitions that result from replaying the metadata log.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Image {
     brokers: BTreeMap<BrokerId, Registration>,
@@ -54,7 +55,7 @@ pub struct Image {
 }
 
 impl Image {
-    /// Takes the record at `offset`.
+    /// Applies the record at `offset`.
     pub fn replay(&mut self, record: &Record, offset: u64) {
         match record {
             Record::LeaderChange { .. } | Record::NoOp | Record::Topic(_) | Record::Voters(_) => {}
@@ -95,17 +96,17 @@ impl Image {
         }
     }
 
-    /// A broker's registration.
+    /// Returns a broker's registration.
     pub fn broker(&self, broker: BrokerId) -> Option<&Registration> {
         self.brokers.get(&broker)
     }
 
-    /// All registrations, in order.
+    /// Iterates over the registrations in broker order.
     pub fn brokers(&self) -> impl Iterator<Item = (BrokerId, &Registration)> {
         self.brokers.iter().map(|(id, registration)| (*id, registration))
     }
 
-    /// Whether a broker may lead and be in an ISR.
+    /// Returns whether a broker may lead and be in an ISR.
     pub fn is_active(&self, broker: BrokerId) -> bool {
         self.broker(broker).is_some_and(Registration::is_active)
     }
@@ -120,22 +121,22 @@ impl Image {
         self.is_active(broker) && !self.is_offline(broker, partition)
     }
 
-    /// A partition.
+    /// Returns a partition.
     pub fn partition(&self, partition: TopicPartition) -> Option<&PartitionImage> {
         self.partitions.get(partition)
     }
 
-    /// All partitions, in order.
+    /// Iterates over the partitions in order.
     pub fn partitions(&self) -> impl Iterator<Item = (TopicPartition, &PartitionImage)> {
         self.partitions.iter()
     }
 
-    /// Whether there is such a topic.
+    /// Returns whether the topic exists.
     pub fn has_topic(&self, topic: Topic) -> bool {
         self.partitions.contains_key(TopicPartition { topic, partition: 0 })
     }
 
-    /// Bytes of the records that would tell all of it, roughly.
+    /// Returns the approximate size of the image in bytes when written as records.
     pub(super) fn size(&self) -> u32 {
         let partition = |image: &PartitionImage| {
             60 + 4 * (image.replicas.len() + image.state.isr.len() + image.eligible.len()) as u32
@@ -143,7 +144,7 @@ impl Image {
         120 * self.brokers.len() as u32 + self.partitions().map(|(_, image)| partition(image)).sum::<u32>()
     }
 
-    /// The first producer id that has not been given away.
+    /// Returns the first unallocated producer id.
     pub fn next_producer_id(&self) -> u64 {
         self.next_producer_id
     }

@@ -1,4 +1,4 @@
-//! What the nodes of the metadata quorum, and brokers and their controller, say to each other.
+//! Messages between the nodes of the metadata quorum, and between brokers and the controller.
 
 use std::sync::Arc;
 
@@ -10,49 +10,49 @@ use crate::kafka::protocol::{EpochEnd, ErrorCode};
 use crate::time::Span;
 
 crate::numbered! {
-    /// A question to a node of the metadata quorum.
+    /// A request to a node of the metadata quorum.
     #[derive(Clone, Debug, PartialEq, Eq)]
     pub enum RaftRequest {
-        /// The first one on a connection: which versions do you speak?
+        /// `ApiVersionsRequest`, the first request on a connection.
         ApiVersions = 0,
-        /// Vote for me.
+        /// Requests a vote (`VoteRequest`).
         Vote {
-            /// Who asks.
+            /// The candidate.
             candidate: BrokerId,
-            /// In which epoch.
+            /// The candidate's epoch.
             epoch: i32,
             /// The epoch of the last record that the candidate has.
             last_epoch: i32,
-            /// Where its log ends.
+            /// The candidate's log end offset.
             end: u64,
-            /// Whether it only asks if you would (KIP-996).
+            /// Whether this is a pre-vote (KIP-996).
             pre_vote: bool,
-            /// The disk of the voter that is asked.
+            /// The directory id of the voter that is asked.
             voter: Directory,
         } = 1,
-        /// I lead.
+        /// Announces a new leader (`BeginQuorumEpochRequest`).
         BeginQuorumEpoch {
-            /// Who says so.
+            /// The leader.
             leader: BrokerId,
-            /// In which epoch.
+            /// The leader's epoch.
             epoch: i32,
         } = 2,
-        /// I lead no longer.
+        /// Announces that the leader has resigned (`EndQuorumEpochRequest`).
         EndQuorumEpoch {
-            /// Who says so.
+            /// The resigning leader.
             leader: BrokerId,
             /// The epoch that it led in.
             epoch: i32,
-            /// Who may lead next, the best first.
+            /// The preferred successors, best first.
             successors: Vec<BrokerId>,
         } = 3,
-        /// Give me what follows.
+        /// Fetches records of the metadata log (`FetchRequest`).
         Fetch {
-            /// Who asks: a voter, or a broker that only reads.
+            /// The fetching voter or observer.
             replica: Replica,
-            /// The epoch that it knows.
+            /// Its current epoch.
             epoch: i32,
-            /// Where its log ends. What lies below is on its disk, if it is a voter.
+            /// Its log end offset. A voter has flushed everything below it.
             offset: u64,
             /// The epoch of its last record.
             last_epoch: i32,
@@ -61,64 +61,65 @@ crate::numbered! {
             /// How long to wait for records.
             max_wait: Span,
         } = 4,
-        /// Let me vote, or my old self vote no longer (`AddRaftVoter`, `RemoveRaftVoter`).
+        /// Asks to add the sender as a voter, or to remove its old replica (`AddRaftVoter`, `RemoveRaftVoter`).
         ChangeVoters(VoterChange) = 5,
-        /// Give me this snapshot.
+        /// Fetches a snapshot (`FetchSnapshotRequest`).
         FetchSnapshot {
-            /// Who asks.
+            /// The fetching voter or observer.
             replica: Replica,
-            /// The epoch that it knows.
+            /// Its current epoch.
             epoch: i32,
-            /// The name of the snapshot.
+            /// The snapshot id.
             snapshot: EpochEnd,
         } = 6,
     }
 }
 
-/// An answer of a node of the quorum. Each tells which epoch it knows, and its leader.
+/// A response from a quorum node. Every response carries the node's epoch and leader.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct RaftResponse {
     /// The error, if any.
     pub error: ErrorCode,
-    /// The epoch that it is in.
+    /// The responder's epoch.
     pub epoch: i32,
-    /// Who leads in it, as far as it knows.
+    /// The epoch's leader, if the responder knows it.
     pub leader: Option<BrokerId>,
-    /// What was asked for.
+    /// The request-specific body.
     pub answer: RaftAnswer,
 }
 
 crate::numbered! {
-    /// What was asked for.
+    /// The request-specific body of a [`RaftResponse`].
     #[derive(Clone, Debug, PartialEq, Eq)]
     pub enum RaftAnswer {
-        /// To all but the next ones.
+        /// An empty body, for requests without a variant below.
         Heard = 0,
-        /// To [`RaftRequest::Vote`].
+        /// Response to [`RaftRequest::Vote`].
         Vote {
-            /// Whether it votes so.
+            /// Whether the vote is granted.
             granted: bool,
         } = 1,
-        /// To [`RaftRequest::Fetch`].
+        /// Response to [`RaftRequest::Fetch`].
         Fetch {
-            /// The leader's, once it has one.
+            /// The leader's high watermark, once it has one.
             high_watermark: Option<u64>,
-            /// Set if the logs part: the leader's largest epoch that is not above the asker's last one, and its end.
+            /// Set if the logs diverge: the leader's largest epoch not above the fetcher's last epoch, and its end
+            /// offset.
             diverging: Option<EpochEnd>,
             /// The records.
             batches: Vec<Arc<Batch>>,
         } = 2,
-        /// To [`RaftRequest::ChangeVoters`], whatever comes of it.
+        /// Response to [`RaftRequest::ChangeVoters`], whatever the outcome.
         VotersAsked = 3,
-        /// To [`RaftRequest::Fetch`], if the asker is to take this snapshot first.
+        /// Response to [`RaftRequest::Fetch`] if the fetcher must first load this snapshot.
         Behind(EpochEnd) = 4,
-        /// To [`RaftRequest::FetchSnapshot`]; nothing if it has been deleted.
+        /// Response to [`RaftRequest::FetchSnapshot`]; `None` if the snapshot has been deleted.
         Snapshot(Option<Arc<Snapshot>>) = 5,
     }
 }
 
 impl RaftRequest {
-    /// Bytes on the wire, roughly, without the header.
+    /// Returns the approximate size on the wire in bytes, without the header.
     pub fn wire_size(&self) -> u32 {
         match self {
             Self::ApiVersions => 30,
@@ -132,7 +133,7 @@ impl RaftRequest {
 }
 
 impl RaftResponse {
-    /// Bytes on the wire, roughly, without the header.
+    /// Returns the approximate size on the wire in bytes, without the header.
     pub fn wire_size(&self) -> u32 {
         match &self.answer {
             RaftAnswer::Heard | RaftAnswer::Vote { .. } | RaftAnswer::VotersAsked => 60,
@@ -143,35 +144,35 @@ impl RaftResponse {
     }
 }
 
-/// A broker that registers (`BrokerRegistrationRequest`).
+/// Registers a broker (`BrokerRegistrationRequest`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct BrokerRegistration {
-    /// Who.
+    /// The broker.
     pub broker: BrokerId,
-    /// Which life of its process.
+    /// The incarnation of its process.
     pub incarnation: u64,
-    /// The epoch of its last life, if that ended cleanly and the broker still knows it.
+    /// Its previous broker epoch, if it shut down cleanly and still knows the epoch.
     pub clean_since: Option<i64>,
 }
 
 /// Keeps a broker's session alive (`BrokerHeartbeatRequest`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct BrokerHeartbeat {
-    /// Who.
+    /// The broker.
     pub broker: BrokerId,
-    /// The epoch that it was given.
+    /// The epoch assigned at registration.
     pub broker_epoch: i64,
     /// The last offset of the metadata log that it has applied; -1 for none.
     pub metadata_offset: i64,
     /// Its replicas in failed log directories (`OfflineLogDirs`, KIP-858).
     pub offline_replicas: Vec<TopicPartition>,
-    /// Whether it wants to be fenced still.
+    /// Whether it wants to stay fenced.
     pub want_fence: bool,
-    /// Whether it is about to stop.
+    /// Whether it requests controlled shutdown.
     pub want_shut_down: bool,
 }
 
-/// What the controller tells it (`BrokerHeartbeatResponse`).
+/// The controller's response to a heartbeat (`BrokerHeartbeatResponse`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct HeartbeatAnswer {
     /// Whether it has applied its own registration.

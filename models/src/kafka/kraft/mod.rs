@@ -1,14 +1,14 @@
-//! KRaft mode: the cluster's metadata is a replicated log, kept by a quorum of controllers; brokers follow it.
+//! KRaft mode: the cluster metadata is a replicated log, maintained by a quorum of controllers and followed by brokers.
 //!
-//! | file | what |
+//! | file | contents |
 //! |---|---|
 //! | `raft` | a node of the quorum |
-//! | `controller` | the state machine behind it: brokers, partitions, who leads |
-//! | `server` | the process of a controller (`process.roles=controller`) |
-//! | `records`, `image`, `snapshot` | what the log holds, what it comes to, and how that is kept |
-//! | `voters` | who votes in the quorum, and with which disk |
-//! | `messages` | what is said among them, and between them and brokers |
-//! | `rules` | what is done since which release |
+//! | `controller` | the state machine on top of it: brokers, partitions, leaders |
+//! | `server` | the controller process (`process.roles=controller`) |
+//! | `records`, `image`, `snapshot` | the log's records, the state they produce, and snapshots of that state |
+//! | `voters` | the voter set, with each voter's directory id |
+//! | `messages` | requests and responses among controllers, and between controllers and brokers |
+//! | `rules` | version-dependent behaviour |
 
 pub mod config;
 pub mod controller;
@@ -25,24 +25,24 @@ mod tests;
 pub mod voters;
 
 crate::numbered! {
-    /// What timers of the quorum's nodes and of controllers carry.
+    /// The timers of quorum nodes, controllers and KRaft brokers.
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]
     pub enum KraftTimer {
-        /// A node of the quorum looks again at what its role waits for.
+        /// A quorum node polls the deadlines of its current role.
         Raft = 0,
         /// `writeNoOpRecord`.
         NoOp = 1,
-        /// `maybeFenceReplicas`: the session of a broker may be over.
+        /// `maybeFenceReplicas`: a broker's session may have expired.
         Fencing = 2,
         /// `maybeBalancePartitionLeaders`.
         Balance = 3,
-        /// A broker is to tell the controller that it lives.
+        /// A broker's next heartbeat is due.
         Heartbeat = 4,
-        /// What it has told may have found no controller.
+        /// A heartbeat may have timed out without reaching a controller.
         HeartbeatExpiry = 5,
-        /// `initial.broker.registration.timeout.ms` is over.
+        /// `initial.broker.registration.timeout.ms` has expired.
         RegistrationDeadline = 6,
-        /// A broker that leaves has waited long enough.
+        /// A broker's controlled shutdown has timed out.
         ShutdownDeadline = 7,
         /// An operator changes the voters of the quorum.
         ChangeVoters(voters::VoterChange) = 8,

@@ -1,4 +1,4 @@
-//! What becomes of a partition when its ISR, or who may lead it, changes (`PartitionChangeBuilder`).
+//! Computes a partition's new state when its ISR or the set of acceptable leaders changes (`PartitionChangeBuilder`).
 
 use std::sync::Arc;
 
@@ -7,37 +7,37 @@ use crate::kafka::kraft::image::PartitionImage;
 use crate::kafka::kraft::records::Record;
 use crate::kafka::protocol::LeaderAndIsr;
 
-/// Who may be elected.
+/// The type of leader election.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Election {
-    /// Of the ISR, whoever leads already if possible.
+    /// Elect from the ISR, keeping the current leader if possible.
     Online,
-    /// Of the ISR, the first replica if possible.
+    /// Elect from the ISR, choosing the preferred replica if possible.
     Preferred,
-    /// Whoever is there, if nobody of the ISR is (`unclean.leader.election.enable`).
+    /// Elect any live replica if no ISR member is available (`unclean.leader.election.enable`).
     Unclean,
 }
 
-/// The rules that apply to a partition.
+/// The election rules for a partition.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Terms {
     pub(super) election: Election,
-    /// `min.insync.replicas`, where replicas that have left a smaller ISR may lead (KIP-966).
+    /// `min.insync.replicas`, if replicas that leave an ISR below that size stay eligible to lead (KIP-966).
     pub(super) eligible_below: Option<usize>,
 }
 
-/// A change of a partition, as wished for.
+/// A proposed partition change.
 pub(super) struct Wish<'a> {
     pub(super) partition: TopicPartition,
     pub(super) before: &'a PartitionImage,
     pub(super) isr: Vec<BrokerId>,
     pub(super) recovering: bool,
-    /// Who has lost records, perhaps.
+    /// A broker that may have lost records in an unclean shutdown.
     pub(super) unclean: Option<BrokerId>,
 }
 
 impl Wish<'_> {
-    /// The record that makes it so; nothing if that changes nothing. `acceptable` says who is there to lead.
+    /// Returns the record for the change, or `None` if nothing changes. `acceptable` selects the brokers that can lead.
     pub(super) fn record(self, terms: Terms, acceptable: impl Fn(BrokerId) -> bool) -> Option<Record> {
         let Self { partition, before, mut isr, mut recovering, unclean } = self;
         let known = &*before.state;
@@ -74,11 +74,11 @@ impl Wish<'_> {
                 eligible.retain(|broker| *broker != leader);
             }
         }
-        // Without KIP-966 the last member stays, with nobody leading.
+        // Without KIP-966, the last member stays in the ISR of a leaderless partition.
         if isr.is_empty() && terms.eligible_below.is_none() {
             isr = known.isr.to_vec();
         }
-        // Remembered as soon as nobody leads, whoever is left in the ISR (`maybeUpdateLastKnownLeader`).
+        // Recorded as soon as the partition is leaderless, even if the ISR is not empty (`maybeUpdateLastKnownLeader`).
         let last_known_leader = match (terms.eligible_below, leader) {
             (Some(_), None) => before.last_known_leader.or(known.leader),
             _ => None,
@@ -131,7 +131,7 @@ mod tests {
         }
     }
 
-    /// Leader, ISR and eligible replicas once `isr` is wished for and `alive` are there.
+    /// Returns the leader, ISR and eligible replicas after proposing `isr` with the brokers `alive`.
     fn outcome(
         before: &PartitionImage,
         terms: Terms,
@@ -149,11 +149,7 @@ mod tests {
             Some(Record::PartitionChange { state, eligible, .. }) => {
                 assert_eq!(state.partition_epoch, 10);
                 let changed = state.leader != before.state.leader;
-                assert_eq!(
-                    state.leader_epoch,
-                    5 + i32::from(changed),
-                    "a new leader has a new epoch, a new ISR has not"
-                );
+                assert_eq!(state.leader_epoch, 5 + i32::from(changed), "only a leader change bumps the leader epoch");
                 Some((state.leader.map_or(0, |leader| leader.0), state.isr.to_vec(), eligible.to_vec()))
             }
             _ => None,
@@ -168,16 +164,16 @@ mod tests {
         assert_eq!(outcome(&three, old, &[2, 3], &[2, 3]), Some((2, ids(&[2, 3]), vec![])), "another member leads");
         assert_eq!(outcome(&three, old, &[1, 2], &[1, 2]), Some((1, ids(&[1, 2]), vec![])), "the leader stays");
         let one = partition(1, &[1], &[]);
-        assert_eq!(outcome(&one, old, &[], &[2, 3]), Some((0, ids(&[1]), vec![])), "nobody else may lead");
+        assert_eq!(outcome(&one, old, &[], &[2, 3]), Some((0, ids(&[1]), vec![])), "no other replica may lead");
         assert_eq!(
             outcome(&partition(0, &[1], &[]), old, &[1], &[1]),
             Some((1, ids(&[1]), vec![])),
-            "until it is back"
+            "it leads again when it returns"
         );
         assert_eq!(
             outcome(&three, kip_966, &[1], &[1]),
             Some((1, ids(&[1]), ids(&[2, 3]))),
-            "they hold all that is committed"
+            "they hold every committed record"
         );
         let left = partition(1, &[1], &[2, 3]);
         assert_eq!(outcome(&left, kip_966, &[], &[3]), Some((3, ids(&[3]), ids(&[1, 2]))));
@@ -191,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn who_led_last_is_remembered_from_the_moment_when_nobody_leads() {
+    fn the_last_leader_is_recorded_as_soon_as_the_partition_is_leaderless() {
         let terms = Terms { election: Election::Online, eligible_below: Some(2) };
         let next = |before: &PartitionImage, isr: &[i32], unclean: Option<i32>| {
             let (partition, unclean) = (TopicPartition::default(), unclean.map(BrokerId));
@@ -200,7 +196,7 @@ mod tests {
                 Some(Record::PartitionChange { state, eligible, last_known_leader, .. }) => {
                     PartitionImage { replicas: before.replicas.clone(), state, eligible, last_known_leader }
                 }
-                other => panic!("{other:?} where the partition changes"),
+                other => panic!("expected a partition change, got {other:?}"),
             }
         };
         let stopped = next(&partition(1, &[1, 2], &[]), &[2], Some(1));
@@ -208,7 +204,7 @@ mod tests {
         assert_eq!(stopped.last_known_leader, Some(BrokerId(1)), "though one is left in the ISR");
         let empty = next(&stopped, &[], Some(2));
         assert!(empty.state.isr.is_empty() && empty.eligible.is_empty());
-        assert_eq!(empty.last_known_leader, Some(BrokerId(1)), "nobody else may lead from now on");
+        assert_eq!(empty.last_known_leader, Some(BrokerId(1)), "no other replica may lead from now on");
     }
 
     #[test]
@@ -221,7 +217,7 @@ mod tests {
         assert_eq!(
             outcome(&moved, preferred, &[3, 1, 2], &[2, 3]),
             None,
-            "who leads stays if the preferred one is not there"
+            "the current leader stays if the preferred one is unavailable"
         );
     }
 }

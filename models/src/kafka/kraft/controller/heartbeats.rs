@@ -1,4 +1,5 @@
-//! Which brokers live, as far as the active controller hears (`BrokerHeartbeatManager`). It is memory: another controller begins anew.
+//! The active controller's view of broker liveness (`BrokerHeartbeatManager`). It is kept in memory only, so a new
+//! controller starts afresh.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +9,7 @@ use crate::kafka::kraft::messages::BrokerHeartbeat;
 use crate::kafka::kraft::rules::Rules;
 use crate::time::{Instant, Span};
 
-/// What the controller does with a broker that was heard (`BrokerControlState`).
+/// A broker's state as decided on each heartbeat (`BrokerControlState`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Control {
     Fenced,
@@ -19,16 +20,16 @@ pub(super) enum Control {
 
 #[derive(Clone, Copy, Debug, Hash)]
 struct Beat {
-    /// When its session began anew. Of nobody is waited for that has not been heard.
+    /// Time of the last session renewal; `None` if the broker has no session.
     heard: Option<Instant>,
     fenced: bool,
     /// The last offset that it has applied.
     metadata_offset: i64,
-    /// The offset up to which others have to know that it stops.
+    /// The metadata offset that other brokers must reach before this one may shut down.
     shutdown_offset: Option<i64>,
 }
 
-/// See the module.
+/// The session and fencing state of every registered broker.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Heartbeats {
     session_timeout: Span,
@@ -37,7 +38,8 @@ pub(super) struct Heartbeats {
 }
 
 impl Heartbeats {
-    /// A new controller gives every broker a whole session (`ClusterControlManager.activate`).
+    /// Creates the state for a new controller, which gives every broker a full session
+    /// (`ClusterControlManager.activate`).
     pub(super) fn new(image: &Image, session_timeout: Span, rules: Rules, now: Instant) -> Self {
         let beat = |fenced: bool| {
             let heard = Some(now).filter(|_| !fenced || rules.fenced_have_sessions);
@@ -46,7 +48,7 @@ impl Heartbeats {
         Self { session_timeout, rules, brokers: image.brokers().map(|(id, known)| (id, beat(known.fenced))).collect() }
     }
 
-    /// Whether the controller still believes that a broker's last life goes on.
+    /// Returns whether the broker's last incarnation still has a valid session.
     pub(super) fn has_session(&self, broker: BrokerId, now: Instant) -> bool {
         self.brokers.get(&broker).is_some_and(|beat| {
             let counts = !beat.fenced || self.rules.sessions_outlive_brokers;
@@ -54,14 +56,14 @@ impl Heartbeats {
         })
     }
 
-    /// A broker has registered.
+    /// Records a broker's registration.
     pub(super) fn register(&mut self, broker: BrokerId, fenced: bool, is_new: bool) {
         let known = self.brokers.get(&broker).copied().filter(|_| !is_new);
         let known = known.unwrap_or(Beat { heard: None, fenced, metadata_offset: -1, shutdown_offset: None });
         self.brokers.insert(broker, Beat { fenced, ..known });
     }
 
-    /// A broker was heard.
+    /// Records a heartbeat.
     pub(super) fn touch(&mut self, broker: BrokerId, fenced: bool, metadata_offset: i64, now: Instant) {
         if let Some(beat) = self.brokers.get_mut(&broker) {
             let shutdown_offset = beat.shutdown_offset.filter(|_| !fenced);
@@ -75,22 +77,22 @@ impl Heartbeats {
         }
     }
 
-    /// A broker's leaderships are moved away by the records up to `offset`. The first such offset counts.
+    /// Records that the records up to `offset` move a broker's leaderships away. Only the first such offset is kept.
     pub(super) fn shuts_down(&mut self, broker: BrokerId, offset: i64) {
         if let Some(beat) = self.brokers.get_mut(&broker) {
             beat.shutdown_offset.get_or_insert(offset);
         }
     }
 
-    /// The unfenced broker that has been silent for longest, if its session is over.
+    /// Returns the unfenced broker with the oldest heartbeat, if its session has expired.
     pub(super) fn stale(&self, now: Instant) -> Option<BrokerId> {
         let (heard, broker) = self.longest_silent()?;
         (now.since(heard) > self.session_timeout).then_some(broker)
     }
 
-    /// When the next session may be over.
+    /// Returns the earliest time at which a session can expire.
     pub(super) fn next_check(&self) -> Option<Instant> {
-        // `hasValidSession` lets the last nanosecond count.
+        // `hasValidSession` includes the last nanosecond.
         self.longest_silent().map(|(heard, _)| heard + self.session_timeout + Span::from_ns(1))
     }
 
@@ -99,8 +101,8 @@ impl Heartbeats {
         unfenced.filter_map(|(id, beat)| Some((beat.heard?, *id))).min()
     }
 
-    /// `calculateNextBrokerState`: what a broker was to the controller, and what it is from now on. `registered` is the offset of its
-    /// registration.
+    /// `calculateNextBrokerState`: returns the broker's current and next state. `registered` is the offset of its
+    /// registration record.
     pub(super) fn next(&self, beat: &BrokerHeartbeat, registered: u64, leads: impl Fn() -> bool) -> (Control, Control) {
         let Some(known) = self.brokers.get(&beat.broker) else { return (Control::Fenced, Control::Fenced) };
         if let Some(offset) = known.shutdown_offset {

@@ -1,12 +1,12 @@
-//! `QuorumController`: the cluster's metadata as a state machine behind the quorum's log. The controller of the quorum's leader is the
-//! active one: it writes what the cluster asks for, the others follow.
+//! `QuorumController`: the cluster metadata as a state machine on top of the quorum's log. The controller on the quorum
+//! leader is the active one and handles all writes; the others replay the log.
 //!
-//! The active controller decides upon what it has written, committed or not, and answers when that is committed. One that cannot commit
-//! therefore goes on deciding, in its memory alone.
+//! The active controller bases its decisions on everything it has written, committed or not, and responds once that is
+//! committed. A controller that cannot commit therefore keeps making decisions, but only in its memory.
 //!
-//! | file | what | in Kafka |
+//! | file | contents | in Kafka |
 //! |---|---|---|
-//! | `heartbeats` | who lives | `BrokerHeartbeatManager` |
+//! | `heartbeats` | broker liveness | `BrokerHeartbeatManager` |
 //! | `brokers` | registration, fencing, shutdown | `ClusterControlManager`, `processBrokerHeartbeat` |
 //! | `partitions`, `change` | leaders and ISRs | `ReplicationControlManager`, `PartitionChangeBuilder` |
 //! | `topics`, `placement` | new topics | `createTopics`, `StripedReplicaPlacer` |
@@ -42,32 +42,32 @@ use crate::world::{Ctx, Message, Timer};
 #[derive(Clone, Debug, Hash)]
 pub struct QuorumController {
     me: BrokerId,
-    /// Options that apply to the cluster: `min.insync.replicas` and others.
+    /// Cluster-wide properties such as `min.insync.replicas`.
     config: Arc<BrokerConfig>,
     quorum: Arc<QuorumConfig>,
     rules: Rules,
     racks: Racks,
     defects: Defects,
-    /// As committed.
+    /// The committed metadata.
     committed: Image,
-    /// The offset behind that.
+    /// The offset after the last committed record.
     committed_to: u64,
     snapshots: SnapshotGenerator,
     active: Option<Active>,
 }
 
-/// What only the active controller has.
+/// State that only the active controller has.
 #[derive(Clone, Debug, Hash)]
 struct Active {
     epoch: i32,
-    /// With what has been written and may never be committed.
+    /// The metadata including uncommitted records, which may never be committed.
     image: Image,
     heartbeats: Heartbeats,
-    /// Answers with the offset that has to be committed first (`deferredEventQueue`).
+    /// Pending responses, each with the offset that must be committed first (`deferredEventQueue`).
     deferred: VecDeque<(u64, Origin, Response)>,
-    /// The last record that it has written, be it for nobody.
+    /// Offset of the last record written, including records that no request waits for.
     written: Option<u64>,
-    /// The next look for brokers whose session is over.
+    /// The next check for expired broker sessions.
     fencing: Option<(TimerId, Instant)>,
     no_op: Option<TimerId>,
     balance: Option<TimerId>,
@@ -80,30 +80,30 @@ struct Io<'a, 'b> {
 }
 
 impl QuorumController {
-    /// A controller that knows nothing.
+    /// Creates a controller with empty metadata.
     pub fn new(me: BrokerId, config: Arc<BrokerConfig>, quorum: Arc<QuorumConfig>, rules: Rules, racks: Racks) -> Self {
         let (defects, committed) = (Defects::NONE, Image::default());
         let snapshots = SnapshotGenerator::new(Arc::clone(&quorum));
         Self { me, config, quorum, rules, racks, defects, committed, committed_to: 0, snapshots, active: None }
     }
 
-    /// The same one with these defects.
+    /// Enables the given known bugs.
     #[must_use]
     pub fn with_defects(self, defects: Defects) -> Self {
         Self { defects, ..self }
     }
 
-    /// Whether it takes itself for the active controller.
+    /// Returns whether it considers itself the active controller.
     pub fn is_active(&self) -> bool {
         self.active.is_some()
     }
 
-    /// The metadata as this controller knows it, what it has written itself included.
+    /// Returns this controller's metadata, including its own uncommitted writes.
     pub fn image(&self) -> &Image {
         self.active.as_ref().map_or(&self.committed, |active| &active.image)
     }
 
-    /// Something happened in the quorum.
+    /// Handles an event from the Raft layer.
     pub fn on_event(&mut self, ctx: &mut Ctx<'_>, raft: &mut Raft, event: RaftEvent) {
         match event {
             RaftEvent::Commit(batch) => {
@@ -125,7 +125,7 @@ impl QuorumController {
         }
     }
 
-    /// `handleLoadSnapshot`. That never happens to the active controller, which knows more than any snapshot.
+    /// `handleLoadSnapshot`. Never called on the active controller, which is ahead of every snapshot.
     fn load(&mut self, snapshot: &Snapshot, now: Instant) {
         self.committed = snapshot.image.clone();
         self.committed_to = snapshot.id.end_offset;
@@ -172,7 +172,7 @@ impl QuorumController {
         self.schedule_balance(ctx);
     }
 
-    /// Somebody else leads, or the log cannot be written: what was not committed is forgotten.
+    /// Steps down and discards uncommitted state, because another node leads or the log cannot be written.
     fn renounce(&mut self, io: &mut Io<'_, '_>) {
         let Some(active) = self.active.take() else { return };
         for (_, origin, response) in active.deferred {
@@ -187,7 +187,7 @@ impl QuorumController {
         io.raft.resign(io.ctx, active.epoch);
     }
 
-    /// A request of a broker. One that is not for controllers is given back.
+    /// Handles a broker's request. Returns the request if it is not a controller API.
     pub fn on_request(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -234,12 +234,13 @@ impl QuorumController {
         None
     }
 
-    /// `ControllerWriteEvent`: takes the records at once, and answers when they are committed; if there are none, when everything is that
-    /// the answer may rest on. Returns the offset of the last one.
+    /// `ControllerWriteEvent`: applies the records immediately and responds once they are committed. Without records,
+    /// responds once all earlier writes are committed. Returns the offset of the last record.
     fn write(&mut self, io: &mut Io<'_, '_>, records: Vec<Record>, reply: Option<(Origin, Response)>) -> Option<u64> {
         let active = self.active.as_mut()?;
         if records.is_empty() {
-            // Records of its own count, too: one that cannot commit them answers nobody, not even heartbeats.
+            // The controller's own records count too: if it cannot commit them, it answers nothing, not even
+            // heartbeats.
             match (reply, active.written.filter(|offset| *offset >= self.committed_to)) {
                 (Some((origin, response)), Some(offset)) => active.deferred.push_back((offset, origin, response)),
                 (Some((origin, response)), None) => answer(io.ctx, origin, response),
@@ -251,7 +252,7 @@ impl QuorumController {
         for (record, offset) in records.iter().zip(first..) {
             active.image.replay(record, offset);
         }
-        // The answer has to be there before the records are committed, which a single voter does at once.
+        // Queue the response before appending, because a single voter commits immediately.
         let last = first + records.len() as u64 - 1;
         active.written = Some(last);
         active.deferred.extend(reply.map(|(origin, response)| (last, origin, response)));
@@ -264,7 +265,7 @@ impl QuorumController {
         Some(last)
     }
 
-    /// One of its timers fired.
+    /// Handles a controller timer.
     pub fn on_timer(&mut self, ctx: &mut Ctx<'_>, raft: &mut Raft, timer: KraftTimer) {
         let Some(active) = &mut self.active else { return };
         let io = &mut Io { ctx, raft };
@@ -289,7 +290,7 @@ impl QuorumController {
                 self.write(io, records, None);
                 self.schedule_balance(io.ctx);
             }
-            // The quorum's, and those of brokers.
+            // Raft and broker timers.
             KraftTimer::Raft
             | KraftTimer::Heartbeat
             | KraftTimer::HeartbeatExpiry
@@ -308,7 +309,8 @@ impl QuorumController {
         }
     }
 
-    /// `rescheduleMaybeFenceStaleBrokers`: an earlier look stays as it is. Since 4.0 there is always one (`maybeFenceStaleBrokerPeriodNs`).
+    /// `rescheduleMaybeFenceStaleBrokers`: keeps an earlier check if one is scheduled. Since 4.0 the check is periodic
+    /// (`maybeFenceStaleBrokerPeriodNs`).
     fn schedule_fencing(&mut self, ctx: &mut Ctx<'_>) {
         let Some(active) = &mut self.active else { return };
         if self.rules.samples_sessions {
@@ -327,7 +329,8 @@ impl QuorumController {
         active.fencing = Some((set_timer(ctx, next - ctx.now, KraftTimer::Fencing), next));
     }
 
-    /// An event takes some time, and the next look counts from its end: the eighth one comes just after the session that began with it.
+    /// Schedules the next session check. An event takes some time and the delay counts from its end, so the eighth
+    /// check falls just after the expiry of a session that started with the first.
     fn look_for_silence(&mut self, ctx: &mut Ctx<'_>, after: Span) {
         let after = after + Span::from_ns(1);
         if let Some(active) = &mut self.active {
@@ -348,7 +351,7 @@ impl QuorumController {
     }
 }
 
-/// The refusal that fits an answer which never came to be.
+/// Returns the NOT_CONTROLLER error that replaces an uncommitted response.
 fn not_controller(response: &Response) -> Response {
     let error = ErrorCode::NotController;
     match response {
@@ -370,7 +373,7 @@ fn set_timer(ctx: &mut Ctx<'_>, after: Span, timer: KraftTimer) -> TimerId {
     ctx.set_timer(after, Timer::Kafka(KafkaTimer::Kraft(timer)))
 }
 
-/// Before a periodic task runs again that has left something to do (`PeriodicTaskControlManager.nextDelayTimeNs`).
+/// Delay before a periodic task with unfinished work runs again (`PeriodicTaskControlManager.nextDelayTimeNs`).
 const AT_ONCE: Span = Span::from_ms(10);
 /// `ProducerIdsBlock.PRODUCER_ID_BLOCK_SIZE`.
 const PRODUCER_IDS: u32 = 1_000;

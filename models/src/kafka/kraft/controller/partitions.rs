@@ -11,7 +11,7 @@ use crate::kafka::protocol::{
     AlterPartitionItem, AlterPartitionRequest, AlterPartitionResponse, ErrorCode, LeaderAndIsr, Origin, Response,
 };
 
-/// Whether a partition is not led by its preferred replica.
+/// Returns whether any partition is not led by its preferred replica.
 pub(super) fn is_imbalanced(image: &Image) -> bool {
     image.partitions().any(|(_, partition)| !is_led_by_preferred(partition))
 }
@@ -48,12 +48,12 @@ impl QuorumController {
         image.partitions().filter(|(id, partition)| concerned(*id, partition)).filter_map(change).collect()
     }
 
-    /// A broker is out of use: it leaves all ISRs, and others lead.
+    /// Returns the records that remove a broker from all ISRs and move its leaderships.
     pub(super) fn without(&self, broker: BrokerId) -> Vec<Record> {
         self.updates(|_, partition| partition.state.isr.contains(&broker), Some(broker), None, None)
     }
 
-    /// `handleBrokerUnfenced`: a broker is there again, and may lead what nobody leads.
+    /// `handleBrokerUnfenced`: lets a returning broker lead leaderless partitions.
     pub(super) fn after_return(&self, broker: BrokerId) -> Vec<Record> {
         self.updates(|_, partition| partition.state.leader.is_none(), None, Some(broker), None)
     }
@@ -108,7 +108,7 @@ impl QuorumController {
         self.write(io, records, Some((origin, response)));
     }
 
-    /// The record of a change that is allowed, unless it changes nothing, and the state that results.
+    /// Validates one change and returns its record (`None` if nothing changes) and the resulting state.
     fn alter_one(
         &self,
         asker: BrokerId,
@@ -126,10 +126,10 @@ impl QuorumController {
         Ok((record, state))
     }
 
-    /// `validateAlterPartitionData`, in its order.
+    /// `validateAlterPartitionData`, with the checks in the same order.
     fn check(&self, asker: BrokerId, item: &AlterPartitionItem, before: &PartitionImage) -> Result<(), ErrorCode> {
         let known = &before.state;
-        // Whoever knows more than this controller has heard of another one.
+        // A requester with newer epochs than this controller must have heard from a newer controller.
         if item.leader_epoch > known.leader_epoch || item.partition_epoch > known.partition_epoch {
             return Err(ErrorCode::NotController);
         }

@@ -1,14 +1,14 @@
-//! Which brokers hold the partitions of a new topic (`StripedReplicaPlacer`).
+//! Replica placement for new topics (`StripedReplicaPlacer`).
 
 use crate::id::BrokerId;
 use crate::random::Random;
 
-/// Brokers of a rack that are alike: those that can lead, or those that are fenced. Each partition begins with another one.
+/// The active brokers of a rack, or its fenced ones. Each partition starts at the next broker.
 #[derive(Default)]
 struct Stripe {
     brokers: Vec<BrokerId>,
     offset: usize,
-    /// How many the partition at hand has taken.
+    /// Number of brokers used by the current partition.
     taken: usize,
 }
 
@@ -37,10 +37,10 @@ impl Rack {
     }
 }
 
-/// Deals replicas out to the racks in turn, and within a rack to its brokers in turn.
+/// Assigns replicas round-robin across racks, and round-robin across the brokers of each rack.
 pub(super) struct Placer {
     racks: Vec<Rack>,
-    /// Brokers that can lead.
+    /// Number of active brokers.
     active: usize,
     /// The rack whose turn it is to lead.
     first: usize,
@@ -48,7 +48,7 @@ pub(super) struct Placer {
 }
 
 impl Placer {
-    /// For racks of brokers, each with whether it can lead. At least one can.
+    /// Creates a placer from racks of (broker, is active) pairs. At least one broker must be active.
     pub(super) fn new(racks: impl IntoIterator<Item = Vec<(BrokerId, bool)>>, random: &mut Random) -> Self {
         let rack = |members: Vec<(BrokerId, bool)>| {
             let mut rack = Rack::default();
@@ -67,7 +67,7 @@ impl Placer {
         Self { racks, active, first, placed: 0 }
     }
 
-    /// The replicas of the next partition, its first leader in front. There are as many brokers as `factor` asks for.
+    /// Returns the replicas of the next partition, initial leader first. There must be at least `factor` brokers.
     pub(super) fn place(&mut self, factor: usize, random: &mut Random) -> Vec<BrokerId> {
         if self.placed == self.active && self.active > 1 {
             random.shuffle(&mut self.racks);
@@ -82,7 +82,7 @@ impl Placer {
         let leader = leads.and_then(|rack| self.racks[rack].active.next());
         let mut replicas = Vec::with_capacity(factor);
         replicas.extend(leader);
-        // The rack that has the leader is passed over once.
+        // The leader's rack is skipped once.
         for rack in from(self.first).cycle().take(count * (factor + 1)) {
             if replicas.len() == factor {
                 break;
@@ -99,7 +99,7 @@ impl Placer {
 }
 
 #[test]
-fn replicas_are_spread_over_racks_and_brokers_and_led_by_who_can() {
+fn replicas_are_spread_over_racks_and_brokers_and_led_by_active_brokers() {
     use std::collections::{BTreeMap, BTreeSet};
 
     let mut random = Random::new(1, crate::random::Purpose::Process, 0);
@@ -115,7 +115,7 @@ fn replicas_are_spread_over_racks_and_brokers_and_led_by_who_can() {
     let mut sites = Placer::new([rack(&[1, 2], true), rack(&[3, 4], true)], &mut random);
     for _ in 0..8 {
         let replicas = sites.place(2, &mut random);
-        assert_ne!(replicas[0].0 <= 2, replicas[1].0 <= 2, "one replica a site");
+        assert_ne!(replicas[0].0 <= 2, replicas[1].0 <= 2, "one replica per site");
     }
     let mut half = Placer::new([rack(&[1, 2], false), rack(&[3, 4], true)], &mut random);
     for _ in 0..8 {

@@ -1,4 +1,4 @@
-//! New topics: where their replicas go, and who leads first (`createTopics`).
+//! Topic creation: replica placement and initial leaders (`createTopics`).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -11,7 +11,7 @@ use crate::kafka::protocol::{ErrorCode, LeaderAndIsr, Origin, Response};
 use crate::random::Random;
 
 impl QuorumController {
-    /// Topic, partitions, replication factor; 0 is the controller's default.
+    /// Creates topics given as (topic, partitions, replication factor); 0 selects the controller's default.
     pub(super) fn create_topics(&mut self, io: &mut Io<'_, '_>, origin: Origin, topics: &[(Topic, u16, u16)]) {
         let mut records = Vec::new();
         let mut seen = BTreeSet::new();
@@ -40,7 +40,7 @@ impl QuorumController {
         partitions: u16,
         factor: u16,
     ) -> Result<Vec<Record>, ErrorCode> {
-        // Fenced brokers get replicas, too, but nothing to lead.
+        // Fenced brokers also get replicas, but no leaderships.
         let usable = self.image().brokers().filter(|(_, known)| !known.shutting_down);
         let usable: Vec<_> = usable.map(|(id, known)| (id, known.is_active())).collect();
         if factor == 0 || usize::from(factor) > usable.len() || usable.iter().all(|(_, active)| !active) {

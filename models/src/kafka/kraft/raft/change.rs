@@ -1,5 +1,5 @@
-//! Changes of the voters (`AddVoterHandler`, `RemoveVoterHandler`): one at a time, by a leader that has committed in its epoch. Whoever votes
-//! after the change has to commit it.
+//! Voter changes (`AddVoterHandler`, `RemoveVoterHandler`). A leader that has committed in its epoch makes one change
+//! at a time, and the new voter set must commit it.
 
 use super::Raft;
 use super::role::Role;
@@ -11,35 +11,36 @@ use crate::observation::Observation;
 use crate::time::{Instant, Span};
 use crate::world::Ctx;
 
-/// Who wants a change.
+/// The origin of a voter change.
 #[derive(Clone, Copy, Debug, Hash)]
 pub(super) enum Asker {
-    /// Somebody with `kafka-metadata-quorum.sh`, who waits until it is committed.
+    /// An operator running `kafka-metadata-quorum.sh`, who waits for the commit.
     Operator,
-    /// A controller that joins by itself, and is answered when the record is written.
+    /// An auto-joining controller, which gets its response when the record is appended.
     Joiner(Origin),
 }
 
-/// A change under way.
+/// A voter change in progress.
 #[derive(Clone, Copy, Debug, Hash)]
 pub(super) struct Change {
     what: VoterChange,
     asker: Asker,
-    /// When the leader gives up waiting for it. What it has written by then stays in the log.
+    /// Deadline of the change. A record appended before it stays in the log.
     pub(super) until: Instant,
-    /// Where its record stands. There is none until the new controller has told what it can do.
+    /// Offset of the voters record; `None` until the new controller has answered ApiVersions.
     record: Option<u64>,
 }
 
 impl Raft {
-    /// An operator asks for a change. Only the leader can do it; see [`Raft::voter_change_end`].
+    /// Submits an operator's voter change. Only the leader can perform it; see [`Raft::voter_change_end`].
     pub fn change_voters(&mut self, ctx: &mut Ctx<'_>, what: VoterChange) {
         self.change_end = None;
         self.inbox.push_back(super::Inbound::Operator(what));
         self.run(ctx);
     }
 
-    /// What has become of the last change that an operator has asked this node for in its life; nothing yet as long as it is under way.
+    /// Returns the outcome of the last change that an operator submitted to this incarnation, or `None` while it is in
+    /// progress.
     pub fn voter_change_end(&self) -> Option<VoterChangeEnd> {
         self.change_end
     }
@@ -61,7 +62,7 @@ impl Raft {
         }
     }
 
-    /// Why a change cannot begin now.
+    /// Returns the reason a change cannot start now, if any.
     fn obstacle(&self, now: Instant, what: VoterChange) -> Option<VoterChangeEnd> {
         let Role::Leader(leading) = &self.role else { return Some(VoterChangeEnd::LeaderGone) };
         if leading.change.is_some() {
@@ -85,13 +86,13 @@ impl Raft {
         }
     }
 
-    /// Whether this node has been asked what it can do, to become a voter.
+    /// Returns whether the leader is waiting for `node` to answer ApiVersions before adding it as a voter.
     pub(super) fn awaits_newcomer(&self, node: crate::id::BrokerId) -> bool {
         let Role::Leader(leading) = &self.role else { return false };
         matches!(leading.change, Some(Change { what: VoterChange::Add(replica), record: None, .. }) if replica.node == node)
     }
 
-    /// It has answered, or could not be asked (`handleApiVersionsResponse`).
+    /// Handles the new voter's response, or the failure to reach it (`handleApiVersionsResponse`).
     pub(super) fn on_newcomer(&mut self, ctx: &mut Ctx<'_>, has_answered: bool) {
         let Role::Leader(leading) = &self.role else { return };
         let Some(mut change) = leading.change else { return };
@@ -109,7 +110,7 @@ impl Raft {
         }
     }
 
-    /// Others are to vote. The record is written at once. Returns where it will stand.
+    /// Appends a new voter set without lingering, and returns the record's offset.
     pub(super) fn append_voters(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -120,7 +121,7 @@ impl Raft {
         Some(leading.add_at_once(super::Record::Voters(voters), ctx.now))
     }
 
-    /// The high watermark of the leader has risen.
+    /// Completes the pending change if the leader's high watermark has passed its record.
     pub(super) fn complete_change(&mut self, ctx: &mut Ctx<'_>) {
         let Role::Leader(leading) = &self.role else { return };
         let Some(change) =
@@ -135,7 +136,7 @@ impl Raft {
         }
     }
 
-    /// What takes too long is given up (`maybeExpirePendingOperation`). Returns when to look again.
+    /// Expires the pending change if it is overdue (`maybeExpirePendingOperation`). Returns the time of the next check.
     pub(super) fn expire_change(&mut self, ctx: &mut Ctx<'_>) -> Instant {
         let Role::Leader(leading) = &self.role else { return Instant::MAX };
         match leading.change {
@@ -149,7 +150,7 @@ impl Raft {
         }
     }
 
-    /// The change under way, if any, is over for whoever asked for it.
+    /// Ends the pending change, if any, and reports the outcome to its requester.
     pub(super) fn end_change(&mut self, ctx: &mut Ctx<'_>, end: VoterChangeEnd) {
         if end == VoterChangeEnd::LeaderGone {
             self.end_upgrade(ctx, end);
@@ -157,7 +158,7 @@ impl Raft {
         if let Role::Leader(leading) = &mut self.role
             && let Some(change) = leading.change.take()
         {
-            // Who joins has been answered when the record was written.
+            // An auto-joining controller already got its response when the record was appended.
             if matches!(change.asker, Asker::Operator)
                 || change.record.is_none()
                 || matches!(change.what, VoterChange::Remove(_))
@@ -177,13 +178,14 @@ impl Raft {
         }
     }
 
-    /// It asks again after a while, whatever it is told.
+    /// Responds to an auto-joining controller, which retries later regardless of the outcome.
     fn answer_joiner(&mut self, ctx: &mut Ctx<'_>, origin: Origin) {
         let response = self.response(ErrorCode::None, RaftAnswer::VotersAsked);
         self.respond(ctx, origin, response);
     }
 
-    /// What a controller without a vote asks its leader for with `controller.quorum.auto.join.enable`: to remove its old self, then to add it.
+    /// Returns the change that a non-voting controller requests under `controller.quorum.auto.join.enable`: first the
+    /// removal of its old replica, then its own addition.
     pub(super) fn way_to_join(&self) -> Option<VoterChange> {
         let may_join = self.spec.rules.auto_join && self.spec.config.auto_join_enable && self.is_controller();
         let (_, voters) = self.disk.log().voters().filter(|_| may_join && !self.is_voter())?;
@@ -192,20 +194,20 @@ impl Raft {
     }
 }
 
-/// What tells whether a controller may become a voter (`ReplicaState`).
+/// A controller's fetch progress, which decides whether it may become a voter (`ReplicaState`).
 #[derive(Clone, Copy, Debug, Hash)]
 pub(super) struct Sighting {
-    /// When it fetched for the first time.
+    /// Time of its first fetch.
     since: Instant,
     fetched_at: Instant,
-    /// Where the leader's log ended then.
+    /// The leader's log end offset at the last fetch.
     leader_end: u64,
     has_caught_up: bool,
 }
 
 impl Sighting {
-    /// A controller fetches from `offset` on, while the leader's log ends at `leader_end`. It has caught up if it has what there was when it
-    /// fetched last.
+    /// Records a fetch at `offset` while the leader's log ends at `leader_end`. The controller has caught up if it has
+    /// reached the leader's log end offset as of its previous fetch.
     pub(super) fn of(offset: u64, leader_end: u64, now: Instant, before: Option<Self>) -> Self {
         let has_caught_up = offset >= leader_end
             || before
@@ -213,7 +215,7 @@ impl Sighting {
         Self { since: before.map_or(now, |before| before.since), fetched_at: now, leader_end, has_caught_up }
     }
 
-    /// Whether it has ever caught up with this leader, and has been there lately (`isReplicaCaughtUp`).
+    /// Returns whether it has ever caught up with this leader and has fetched recently (`isReplicaCaughtUp`).
     pub(super) fn has_caught_up(self, now: Instant) -> bool {
         self.has_caught_up && now.since(self.fetched_at) < LATELY
     }
@@ -222,7 +224,7 @@ impl Sighting {
 const LATELY: Span = Span::from_secs(3_600);
 
 impl super::leader::Leading {
-    /// Whether a voter has begun to fetch from this leader at least so long ago.
+    /// Returns whether a voter first fetched from this leader at least `span` ago.
     pub(super) fn has_followed(&self, voter: Replica, now: Instant, span: Span) -> bool {
         self.sighting(voter).is_some_and(|sighting| now.since(sighting.since) >= span)
     }

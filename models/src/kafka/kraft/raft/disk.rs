@@ -1,5 +1,5 @@
-//! What a node of the quorum keeps on disk: the log, and the file `quorum-state` with its epoch, its vote and the leader that it knows.
-//! The thread that writes them waits for the disk.
+//! A quorum node's persistent state: the log, and the `quorum-state` file with its epoch, vote and known leader. The
+//! Raft thread blocks while they are flushed.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -19,9 +19,9 @@ use crate::world::Ctx;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Election {
     pub(super) epoch: i32,
-    /// Who leads in the epoch, once that is known.
+    /// The epoch's leader, once known.
     pub(super) leader: Option<BrokerId>,
-    /// For whom this node has voted in the epoch.
+    /// The candidate this node voted for in the epoch.
     pub(super) voted: Option<BrokerId>,
 }
 
@@ -30,36 +30,37 @@ enum Write {
     Election(Election),
     /// The log up to this mark.
     Log((u64, u64)),
-    /// A snapshot that takes the place of the log when it is there.
+    /// A snapshot that replaces the log once it is flushed.
     Snapshot(Arc<Snapshot>),
 }
 
-/// See the module.
+/// The log and election state of a quorum node, with its pending flushes.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Disk {
     log: Log,
-    /// Which one it is.
+    /// The directory id.
     pub(super) directory: Directory,
-    /// Who votes as long as the log does not tell: `controller.quorum.voters`, or what `kafka-storage.sh format` wrote.
+    /// The voters until the log has a voters record: `controller.quorum.voters`, or those written by `kafka-storage.sh
+    /// format`.
     formatted: Voters,
-    /// Whether it has taken the place of a lost one, and has not been used.
+    /// Whether this disk replaces a lost one and has not been used yet.
     pub(super) is_replacement: bool,
-    /// As the thread knows it.
+    /// The in-memory election state.
     pub(super) election: Election,
-    /// As the file has it: it is written aside, flushed and renamed.
+    /// The election state on disk. The file is written to a temporary name, flushed and renamed.
     stored: Election,
     under_way: BTreeMap<u64, Write>,
     next: u64,
 }
 
 impl Disk {
-    /// An empty disk.
+    /// Creates an empty disk.
     pub(super) fn new(directory: Directory, formatted: Voters) -> Self {
         let log = if directory == Directory::ANY || formatted.is_empty() { Log::default() } else { Log::formatted() };
         Self { log, directory, formatted, ..Self::default() }
     }
 
-    /// Who votes, as far as this node knows (`lastVoterSet`).
+    /// Returns the latest voter set that this node knows (`lastVoterSet`).
     pub(super) fn voters(&self) -> &Voters {
         self.log.voters().map_or(&self.formatted, |(_, voters)| voters)
     }
@@ -68,12 +69,12 @@ impl Disk {
         &self.log
     }
 
-    /// The vote that is stored, with its epoch.
+    /// Returns the persisted vote and its epoch.
     pub(super) fn vote(&self) -> Option<(i32, BrokerId)> {
         self.stored.voted.map(|candidate| (self.stored.epoch, candidate))
     }
 
-    /// Whether the thread waits for a flush.
+    /// Returns whether the thread is waiting for a flush.
     pub(super) fn is_busy(&self) -> bool {
         !self.under_way.is_empty()
     }
@@ -87,7 +88,7 @@ impl Disk {
         Ok(())
     }
 
-    /// An epoch of one's own begins.
+    /// Starts an epoch in which this node leads.
     pub(super) fn begin_epoch(&mut self) {
         self.log.begin_epoch(self.election.epoch);
     }
@@ -106,13 +107,13 @@ impl Disk {
         }
     }
 
-    /// Cuts the log where it parts from the leader's.
+    /// Truncates the log at the point of divergence from the leader.
     pub(super) fn truncate(&mut self, ctx: &mut Ctx<'_>, end: u64) {
         ctx.free(self.log.truncate(end));
     }
 
-    /// Writes a snapshot of all below `end`, which has come to `image`. Another thread does, and flushes it before it counts: the log is
-    /// there as long. One that does not fit on the disk is left out.
+    /// Writes `image` as a snapshot of all records below `end`. In Kafka another thread writes and flushes it, and the
+    /// log is kept until then. A snapshot that does not fit on the disk is skipped.
     pub(super) fn write_snapshot(&mut self, ctx: &mut Ctx<'_>, end: u64, image: &Image) {
         if let Some(snapshot) = self.log.snapshot_of(end, image, ctx.now)
             && ctx.write(snapshot.size().into()).is_ok()
@@ -121,14 +122,14 @@ impl Disk {
         }
     }
 
-    /// Stores a snapshot of the leader's. The log gives way to it once it is flushed.
+    /// Stores a snapshot from the leader. It replaces the log once flushed.
     pub(super) fn take_snapshot(&mut self, ctx: &mut Ctx<'_>, snapshot: Arc<Snapshot>) -> Result<(), DiskError> {
         ctx.write(snapshot.size().into())?;
         self.flush(ctx, Write::Snapshot(snapshot));
         Ok(())
     }
 
-    /// Deletes snapshots that are not to be kept.
+    /// Deletes snapshots that are past retention.
     pub(super) fn clean(&mut self, ctx: &mut Ctx<'_>, config: &QuorumConfig) {
         ctx.free(self.log.clean(config, ctx.now));
     }
@@ -139,7 +140,7 @@ impl Disk {
         ctx.fsync(DiskToken(FIRST_TOKEN + self.next));
     }
 
-    /// A request to the disk has ended. `None` if it was somebody else's.
+    /// Handles a disk completion. Returns `None` if the token belongs to another component.
     pub(super) fn complete(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -157,7 +158,7 @@ impl Disk {
         Some(result)
     }
 
-    /// The process has ended. Returns whether anything that it had written to the log is lost.
+    /// Applies a crash. Returns whether any data written to the log was lost.
     pub(super) fn crash(&mut self, loss: Loss, random: &mut Random) -> bool {
         self.under_way.clear();
         self.election = self.stored;
@@ -170,8 +171,9 @@ impl Disk {
             Loss::Unsynced => self.log.lose_page_cache(|_| 0) > 0,
             Loss::Disk => {
                 let lost = self.log.end() > 0;
-                // `controller.quorum.voters` stands in a file that is not on this disk, until an upgrade makes it void. Whoever joins a
-                // quorum whose voters can change has its new disk formatted without any.
+                // `controller.quorum.voters` is in a configuration file on another disk, and applies until
+                // kraft.version is upgraded. A node that joins a dynamic quorum has its new disk formatted without
+                // voters.
                 let (directory, formatted) = if self.directory == Directory::ANY && self.log.voters().is_none() {
                     (Directory::ANY, std::mem::take(&mut self.formatted))
                 } else {
@@ -184,7 +186,7 @@ impl Disk {
     }
 }
 
-/// Tokens of the quorum's thread are larger than those of the other threads of a broker.
+/// The Raft thread's disk tokens are larger than those of a broker's other threads.
 const FIRST_TOKEN: u64 = 1 << 62;
 /// `quorum-state`.
 const ELECTION_BYTES: u64 = 100;

@@ -1,4 +1,4 @@
-//! Epochs, votes and changes of the role (`QuorumState`, and the handlers of Vote, BeginQuorumEpoch and EndQuorumEpoch).
+//! Epochs, votes and role transitions (`QuorumState`, and the handlers of Vote, BeginQuorumEpoch and EndQuorumEpoch).
 
 use super::Raft;
 use super::disk::Election;
@@ -15,7 +15,7 @@ use crate::time::{Instant, Span};
 use crate::world::Ctx;
 
 impl Raft {
-    /// `QuorumState.initialize`: what the disk allows. Nobody leads twice in an epoch.
+    /// `QuorumState.initialize`: restores the role from disk. A node never leads twice in the same epoch.
     pub(super) fn take_first_role(&mut self, ctx: &mut Ctx<'_>) {
         let me = self.spec.me;
         let log_epoch = self.disk.log().last_epoch();
@@ -26,7 +26,7 @@ impl Raft {
         if leader == Some(me) && self.spec.defects.has(Defect::LeaderResumesSameEpoch) {
             return self.become_leader(ctx);
         }
-        // Since 4.0 a vote for itself is kept beside the name of whoever has won that election, and counts first.
+        // Since 4.0 a node's vote for itself is stored alongside the election's winner, and takes precedence.
         let stands = voted == Some(me) && (leader.is_none() || self.spec.rules.pre_vote);
         if stands && !self.is_voter() && leader != Some(me) && self.spec.defects.has(Defect::RemovedCandidate) {
             return ctx.exit(NO_VOTER);
@@ -34,7 +34,7 @@ impl Raft {
         let deadline = self.election_deadline(ctx);
         self.role = if leader == Some(me) {
             let untold = self.others().into_iter().map(|voter| voter.node).collect();
-            // Who has been removed since waits as well.
+            // A former leader that is no longer a voter also gets a deadline.
             let deadline = if self.is_voter() { deadline } else { self.random_deadline(ctx) };
             Role::Resigned { untold, successors: Vec::new(), deadline }
         } else if stands && self.is_voter() {
@@ -47,7 +47,7 @@ impl Raft {
         };
         self.observe_role(ctx);
         self.tell_leadership();
-        // `isOnlyVoter`: nobody to wait for.
+        // `isOnlyVoter`: there are no other votes to wait for.
         if self.is_voter() && self.voters().len() == 1 {
             self.become_candidate(ctx, 1);
         }
@@ -72,7 +72,7 @@ impl Raft {
                     self.become_unattached(ctx, *epoch);
                 }
                 if *voter != self.disk.directory {
-                    // Meant for the disk that was here before.
+                    // The request is for this node's previous disk.
                     return self.response(ErrorCode::InvalidVoterKey, RaftAnswer::Vote { granted: false });
                 }
                 let granted = self.on_vote_request(ctx, *candidate, (*last_epoch, *end), *pre_vote);
@@ -99,13 +99,13 @@ impl Raft {
         }
     }
 
-    /// `handleVoteRequest`. `log` is the last epoch of the candidate's log, and its end.
+    /// `handleVoteRequest`. `log` is the last epoch and the end offset of the candidate's log.
     fn on_vote_request(&mut self, ctx: &mut Ctx<'_>, candidate: BrokerId, log: (i32, u64), asks: bool) -> bool {
         let own = self.disk.log();
         let up_to_date = log >= (own.last_epoch(), own.end());
         let Election { leader, voted, .. } = self.disk.election;
         if asks {
-            // Who hears the leader has no use for another one.
+            // A node in contact with the leader rejects pre-votes.
             return up_to_date && !matches!(self.role, Role::Leader(_) | Role::Follower { has_fetched: true, .. });
         }
         let open = matches!(self.role, Role::Unattached { .. } | Role::Prospective(_));
@@ -116,7 +116,7 @@ impl Raft {
             };
         if granted && voted.is_none() {
             self.store(ctx, Election { voted: Some(candidate), ..self.disk.election });
-            // The candidate has as good a chance as this node: it waits anew.
+            // Granting a vote restarts the election timeout, to give the candidate a chance.
             let renewed = self.election_deadline(ctx);
             match &mut self.role {
                 Role::Unattached { deadline } => *deadline = renewed,
@@ -144,7 +144,7 @@ impl Raft {
         }
     }
 
-    /// `maybeHandleCommonResponse`. Returns whether the answer is for the role that the node has now.
+    /// `maybeHandleCommonResponse`. Returns whether the response applies to the node's current role.
     pub(super) fn on_common_response(&mut self, ctx: &mut Ctx<'_>, response: &RaftResponse) -> bool {
         let known = self.disk.election.epoch;
         let refused = matches!(response.error, ErrorCode::FencedLeaderEpoch | ErrorCode::NotLeaderOrFollower);
@@ -157,7 +157,8 @@ impl Raft {
         }
         let knows_id_alone = matches!(self.role, Role::Unattached { .. }) && self.disk.election.leader.is_some();
         if knows_id_alone && self.spec.defects.has(Defect::LeaderWithoutAddress) {
-            // Only the leader itself answers without an error, and the thread takes this node for its follower by now.
+            // Only the leader responds without an error, and the Raft thread assumes that this node is a follower by
+            // now.
             ctx.exit(NO_FOLLOWER);
             return false;
         }
@@ -167,7 +168,8 @@ impl Raft {
         response.error == ErrorCode::None
     }
 
-    /// Whether this node knows who leads, and not where that one listens: an earlier life has written it down, and the log does not tell of it.
+    /// Returns whether this node knows the leader's id but not its endpoint: a previous incarnation stored the id, and
+    /// the log has no endpoint for it.
     fn lacks_way_to_leader(&self) -> bool {
         self.disk.election.leader.is_some()
             && match &self.role {
@@ -177,11 +179,11 @@ impl Raft {
             }
     }
 
-    /// `maybeTransition`: somebody told of an epoch, and perhaps of its leader.
+    /// `maybeTransition`: handles an epoch, and possibly its leader, reported by another node.
     fn learn(&mut self, ctx: &mut Ctx<'_>, leader: Option<BrokerId>, epoch: i32) {
         let Election { epoch: known, leader: known_leader, .. } = self.disk.election;
         let contradicts = epoch == known && leader.is_some() && known_leader.is_some() && leader != known_leader;
-        // A node that has led in this epoch and was started again is told of itself.
+        // A node that led in this epoch before a restart can be told that it is the leader.
         let of_itself = leader == Some(self.spec.me) && !matches!(self.role, Role::Leader(_));
         if contradicts || of_itself && epoch >= known && !matches!(self.role, Role::Resigned { .. }) {
             return ctx.exit(TWO_LEADERS);
@@ -198,7 +200,7 @@ impl Raft {
         }
     }
 
-    /// Nobody is heard of: this node stands for election, or asks first whether it should.
+    /// Starts an election, or a pre-vote first, after losing contact with the leader.
     pub(super) fn stand(&mut self, ctx: &mut Ctx<'_>) {
         if self.spec.rules.pre_vote {
             self.ask_first(ctx);
@@ -207,7 +209,7 @@ impl Raft {
         }
     }
 
-    /// The pause after a lost election is over.
+    /// Starts another election after the backoff that follows a lost one.
     pub(super) fn stand_again(&mut self, ctx: &mut Ctx<'_>) {
         if self.spec.rules.pre_vote {
             self.ask_first(ctx);
@@ -233,7 +235,7 @@ impl Raft {
         }
     }
 
-    /// Too few would vote for this node, or too few have answered: it goes on as before.
+    /// Returns to the previous role after a pre-vote was rejected or timed out.
     pub(super) fn give_up_asking(&mut self, ctx: &mut Ctx<'_>, lost: bool) {
         let Role::Prospective(nomination) = &self.role else { return };
         let (left, way_back) = (nomination.deadline, nomination.way_back);
@@ -270,7 +272,7 @@ impl Raft {
         }
         let mut records = vec![Record::LeaderChange { leader: me }];
         if self.spec.initial.is_some() && self.disk.log().voters().is_none() {
-            // From now on the log tells who votes, no longer what each disk was formatted with.
+            // From now on the log defines the voters, instead of each disk's format-time setting.
             records.push(Record::Voters(voters));
         }
         leading.add(records, ctx.now);
@@ -292,12 +294,12 @@ impl Raft {
         self.role = self.following(leader, ctx.now);
         self.store(ctx, Election { epoch, leader: Some(leader), voted });
         self.changed_role(ctx);
-        // They are to ask the new leader without waiting.
+        // Fail the waiting fetches so that they go to the new leader immediately.
         self.refuse_waiting(ctx);
     }
 
-    /// Another epoch, whose leader is not known. Who was about to stand for election waits no longer for it: a stream of new epochs would
-    /// postpone that for ever.
+    /// Moves to a new epoch with an unknown leader. A running election timeout is not restarted, because a stream of
+    /// new epochs would postpone the election forever.
     fn become_unattached(&mut self, ctx: &mut Ctx<'_>, epoch: i32) {
         self.end_change(ctx, VoterChangeEnd::LeaderGone);
         let deadline = match &self.role {
@@ -313,7 +315,8 @@ impl Raft {
         self.changed_role(ctx);
     }
 
-    /// `transitionToResigned`: told to end, or left without a majority. The state machine is not told: it finds out when it writes.
+    /// `transitionToResigned`, on shutdown or loss of the majority. The state machine is not notified; it finds out on
+    /// its next write.
     pub(super) fn step_down(&mut self, ctx: &mut Ctx<'_>) {
         self.end_change(ctx, VoterChangeEnd::LeaderGone);
         let Role::Leader(leading) = &self.role else { return };
@@ -326,7 +329,7 @@ impl Raft {
         self.observe_role(ctx);
     }
 
-    /// Who has resigned waits for others to lead, but not for ever.
+    /// Leaves the Resigned role after no other node has become leader in time.
     pub(super) fn leave_resignation(&mut self, ctx: &mut Ctx<'_>) {
         if self.spec.rules.pre_vote || !self.is_voter() {
             self.become_unattached(ctx, self.disk.election.epoch + 1);
@@ -360,7 +363,7 @@ impl Raft {
         }
     }
 
-    /// `randomElectionTimeoutMs`: once to twice the option. Observers are never elected.
+    /// `randomElectionTimeoutMs`: between one and two times the configured timeout. Observers never start elections.
     fn election_deadline(&self, ctx: &mut Ctx<'_>) -> Instant {
         if !self.is_voter() {
             return Instant::MAX;
@@ -379,7 +382,8 @@ impl Raft {
         (ELECTION_BACKOFF * ctx.random.below(most)).min(ms(self.spec.config.election_backoff_max_ms))
     }
 
-    /// `strictExponentialElectionBackoffMs`: the first successor stands at once, the others later, in their order.
+    /// `strictExponentialElectionBackoffMs`: the first successor starts an election immediately, and the others later,
+    /// in order.
     fn succession_wait(&self, successors: &[BrokerId]) -> Span {
         let most = self.spec.config.election_backoff_max_ms;
         match successors.iter().position(|successor| *successor == self.spec.me) {
