@@ -1,4 +1,4 @@
-//! `KafkaAdminClient`, as far as setting a workload up goes: waits for the brokers, creates topics, waits for leaders.
+//! The subset of `KafkaAdminClient` that sets up a workload: waits for the brokers, creates topics, waits for leaders.
 
 use std::hash::Hash;
 use std::sync::Arc;
@@ -19,7 +19,7 @@ use crate::random::Random;
 use crate::time::Span;
 use crate::world::{Ctx, In, Message, Timer};
 
-/// `retry.backoff.ms` of the admin client, and the pace at which it looks at metadata while it waits.
+/// The admin client's `retry.backoff.ms`, also its metadata polling interval.
 const RETRY_BACKOFF: Span = Span::from_ms(100);
 /// `request.timeout.ms`.
 const REQUEST_TIMEOUT: Span = Span::from_secs(30);
@@ -35,18 +35,18 @@ const LIMITS: ChannelLimits = ChannelLimits {
     blocking: None,
 };
 
-/// What an admin client is to set up.
+/// Configuration of an admin client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct AdminSpec {
     /// The brokers.
     pub bootstrap: Addresses,
-    /// The ZooKeeper servers, for what is done by hand.
+    /// The ZooKeeper servers, for manual operations.
     pub zookeeper: Arc<[Address]>,
-    /// Nothing is created before metadata list this many brokers, so that assignments cover all of them.
+    /// Number of brokers that the metadata must list before topics are created, so that assignments cover them all.
     pub brokers_expected: usize,
     /// Topic, partitions, replication factor.
     pub topics: Vec<(Topic, u16, u16)>,
-    /// Until it begins, counted from its start.
+    /// Delay between process start and the first request.
     pub start_after: Span,
 }
 
@@ -58,7 +58,7 @@ enum Phase {
     Done,
 }
 
-/// An admin client. After a crash it begins anew; topics that exist are taken as created.
+/// An admin client. After a crash it starts over, and treats existing topics as created.
 #[derive(Clone, Debug, Hash)]
 pub struct AdminClient {
     spec: AdminSpec,
@@ -72,7 +72,7 @@ pub struct AdminClient {
 }
 
 impl AdminClient {
-    /// An admin client that has not started.
+    /// Creates an admin client that has not started.
     pub fn new(spec: AdminSpec) -> Self {
         let metadata = Metadata::new(Arc::from([]), true, Backoff::constant(RETRY_BACKOFF), METADATA_MAX_AGE);
         Self {
@@ -86,7 +86,7 @@ impl AdminClient {
         }
     }
 
-    /// Whether every topic exists and every partition of it had a leader.
+    /// Returns whether all topics exist and all their partitions had a leader.
     pub fn is_done(&self) -> bool {
         self.phase == Phase::Done
     }
@@ -154,8 +154,8 @@ impl AdminClient {
         }
     }
 
-    /// Whatever error there is, the topic is asked for again: the workload cannot do without it. Too few brokers for the
-    /// replication factor, which is final for the Java client, may pass while the cluster starts.
+    /// Retries a topic after any error, because the workload needs it. Too few brokers for the replication factor is
+    /// fatal for the Java client, but can be transient while the cluster starts.
     fn on_created(&mut self, ctx: &mut Ctx<'_>, results: &[(Topic, ErrorCode)]) {
         let created = |topic: Topic| {
             results.iter().any(|&(answered, error)| {

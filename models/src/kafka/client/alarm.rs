@@ -1,4 +1,4 @@
-//! A timer that is armed for the earliest of all moments asked for.
+//! A timer that fires at the earliest of all requested times.
 
 use super::{ClientId, ClientTimer, Wake};
 use crate::id::TimerId;
@@ -6,7 +6,7 @@ use crate::kafka::Timer as KafkaTimer;
 use crate::time::Instant;
 use crate::world::{Ctx, Timer};
 
-/// One timer of one kind. The owner calls [`Alarm::fired`] first when it fires, looks at what is due, and asks again.
+/// One timer of one kind. When it fires, the owner calls [`Alarm::fired`], handles what is due, and sets it again.
 #[derive(Clone, Debug, Hash)]
 pub(in crate::kafka) struct Alarm {
     timer: ClientTimer,
@@ -18,7 +18,7 @@ impl Alarm {
         Self { timer: ClientTimer::Wake(client, wake), armed: None }
     }
 
-    /// Fires at `when` or earlier.
+    /// Ensures that the timer fires no later than `when`.
     pub(in crate::kafka) fn at(&mut self, ctx: &mut Ctx<'_>, when: Instant) {
         if let Some((id, armed)) = self.armed {
             if armed <= when {
@@ -30,12 +30,12 @@ impl Alarm {
         self.armed = Some((id, when));
     }
 
-    /// It fired.
+    /// Records that the timer fired.
     pub(in crate::kafka) const fn fired(&mut self) {
         self.armed = None;
     }
 
-    /// It is not to fire.
+    /// Cancels the timer.
     pub(in crate::kafka) fn cancel(&mut self, ctx: &mut Ctx<'_>) {
         if let Some((id, _)) = self.armed.take() {
             ctx.cancel(id);

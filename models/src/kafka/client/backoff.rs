@@ -1,4 +1,4 @@
-//! How long a client pauses after failures in a row.
+//! Client retry backoff after consecutive failures.
 
 use crate::random::Random;
 use crate::time::Span;
@@ -7,27 +7,27 @@ use crate::time::Span;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(in crate::kafka) struct Backoff {
     first: Span,
-    /// `None`: no pause is longer than the first.
+    /// Maximum backoff; `None` for a constant backoff.
     longest: Option<Span>,
 }
 
 impl Backoff {
-    /// The same pause every time.
+    /// Creates a constant backoff.
     pub(in crate::kafka) const fn constant(pause: Span) -> Self {
         Self { first: pause, longest: None }
     }
 
-    /// Of the two options, in ms.
+    /// Creates a backoff from `retry.backoff.ms` and `retry.backoff.max.ms`.
     pub(in crate::kafka) fn new(first: u32, longest: Option<u32>) -> Self {
         let ms = |value: u32| Span::from_ms(value.into());
         Self { first: ms(first), longest: longest.map(ms) }
     }
 
-    /// The pause after that many failures in a row: twice as long each time, and a fifth more or less.
+    /// Returns the backoff after `failures` consecutive failures. It doubles each time, with 20 % jitter.
     pub(in crate::kafka) fn after(self, failures: u32, random: &mut Random) -> Span {
         match self.longest {
             None => self.first,
-            // Java reads a bound below the first pause as a constant.
+            // The Java client uses a constant backoff if the maximum is below the initial value.
             Some(longest) if longest <= self.first => longest,
             Some(longest) => {
                 let mean = (self.first * (1 << failures.saturating_sub(1).min(20))).min(longest);

@@ -195,11 +195,11 @@ impl ReplicaManager {
 
     fn answer(&mut self, ctx: &mut Ctx<'_>, id: u32, origin: Origin, collected: Collected) {
         if let Some(session) = self.shared.sessions.get_mut(id) {
-            for told in &collected.partitions {
-                if let Some(known) = session.partitions.get_mut(told.partition) {
+            for fetched in &collected.partitions {
+                if let Some(known) = session.partitions.get_mut(fetched.partition) {
                     // A fetcher ignores the high watermark next to an error or a diverging epoch (KAFKA-14704).
-                    let taken = told.error == ErrorCode::None && told.diverging_epoch.is_none();
-                    known.told = taken.then_some((told.high_watermark, told.log_start_offset));
+                    let taken = fetched.error == ErrorCode::None && fetched.diverging_epoch.is_none();
+                    known.told = taken.then_some((fetched.high_watermark, fetched.log_start_offset));
                 }
             }
             session.cursor = collected.stopped_after.filter(|_| collected.bytes >= session.max_bytes);

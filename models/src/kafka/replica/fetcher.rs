@@ -1,5 +1,5 @@
-//! The state of one fetcher thread (`AbstractFetcherThread`, `FetchSessionHandler`): its partitions, and what the source
-//! knows of them. One request is under way at a time.
+//! State of one fetcher thread (`AbstractFetcherThread`, `FetchSessionHandler`): its partitions and its fetch session
+//! with the source broker. At most one request is in flight.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -14,24 +14,24 @@ use crate::kafka::protocol::{EpochQuery, FetchPartition, FetchRequest, FetchSess
 use crate::sorted_set::SortedSet;
 use crate::time::{Instant, Span};
 
-/// Source broker and number of the thread.
+/// Source broker and thread number.
 pub(super) type FetcherId = (BrokerId, u16);
 
-/// Where a partition stands (`PartitionFetchState`).
+/// Fetch state of one partition (`PartitionFetchState`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct FetchState {
     pub(super) offset: u64,
     /// Epoch of the last record held; the leader compares it with its own log.
     pub(super) last_fetched_epoch: Option<i32>,
-    /// The leader epoch that it follows in.
+    /// The current leader epoch.
     pub(super) leader_epoch: i32,
-    /// Whether any answer has been processed since it was added.
+    /// Whether a response has been processed since the partition was added.
     pub(super) answered: bool,
     /// Not fetched before this time.
     pub(super) delayed_until: Option<Instant>,
-    /// Its offset was out of range: it waits for the leader's offsets.
+    /// Whether the offset was out of range and a ListOffsets lookup is pending.
     pub(super) looking_up: bool,
-    /// Where the logs part is not settled yet: see [`super::truncation`].
+    /// Whether the truncation offset is still to be determined; see [`super::truncation`].
     pub(super) truncating: bool,
 }
 
@@ -41,16 +41,16 @@ impl FetchState {
     }
 }
 
-/// What protocol and defects make of a fetcher.
+/// Fetcher behaviour that depends on the protocol version and the known bugs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct FetcherRules {
-    /// It fetches from the log's end, and hears in an answer where the logs part (KIP-595); else that is settled first.
+    /// Fetch from the log end and truncate on a diverging epoch in the response (KIP-595), instead of truncating first.
     pub(super) truncates_on_fetch: bool,
-    /// Its requests carry the leader epoch (KIP-320).
+    /// Requests carry the leader epoch (KIP-320).
     pub(super) sends_leader_epoch: bool,
-    /// Its fetches are incremental (KIP-227).
+    /// Fetches are incremental (KIP-227).
     pub(super) has_sessions: bool,
-    /// It drops the answer to a fetch of another leader epoch (KAFKA-18991).
+    /// Responses to fetches from another leader epoch are dropped (KAFKA-18991).
     compares_leader_epochs: bool,
 }
 
@@ -64,13 +64,13 @@ impl FetcherRules {
         }
     }
 
-    /// What a request says of the leader epoch that is followed in.
+    /// Returns the leader epoch to put in a request, if requests carry one.
     pub(super) fn stated(self, leader_epoch: i32) -> Option<i32> {
         self.sends_leader_epoch.then_some(leader_epoch)
     }
 }
 
-/// A question for one end of the leader's log.
+/// A ListOffsets lookup of the leader's log start or log end offset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Lookup {
     pub(super) partition: TopicPartition,
@@ -78,7 +78,7 @@ pub(super) struct Lookup {
     pub(super) at: OffsetSpec,
 }
 
-/// The request under way.
+/// The request in flight.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum InFlight {
     Fetch,
@@ -86,11 +86,11 @@ pub(super) enum InFlight {
     Epochs(Vec<EpochQuery>),
 }
 
-/// The incremental session as its fetcher knows it (KIP-227).
+/// The fetcher's side of an incremental fetch session (KIP-227).
 #[derive(Clone, Debug, Default, Hash)]
 struct SessionHandler {
     next: FetchSession,
-    /// What the source holds.
+    /// The partitions cached in the source broker's session.
     partitions: ByPartition<FetchPartition>,
 }
 
@@ -100,12 +100,12 @@ pub(super) struct Fetcher {
     pub(super) channel: Channel,
     pub(super) rules: FetcherRules,
     pub(super) in_flight: Option<InFlight>,
-    /// Flushes that the thread waits for.
+    /// Number of flushes that the thread is waiting for.
     pub(super) flushes: u32,
-    /// The armed back-off timer, and its time.
+    /// Deadline and id of the backoff timer, if set.
     pub(super) backoff_armed: Option<(Instant, TimerId)>,
     partitions: ByPartition<FetchState>,
-    /// Partitions whose state the source may not know.
+    /// Partitions whose state may differ from the source broker's session.
     changed: SortedSet<TopicPartition>,
     delayed: BTreeSet<(Instant, TopicPartition)>,
     truncating: SortedSet<TopicPartition>,
@@ -114,10 +114,10 @@ pub(super) struct Fetcher {
 }
 
 impl Fetcher {
-    /// A thread without partitions.
+    /// Creates a thread without partitions.
     pub(super) fn new(id: FetcherId, source: Address, shared: &Shared) -> Self {
         let socket_timeout = Span::from_ms(shared.config.replica_socket_timeout_ms.into());
-        // `BrokerBlockingSender` has no pause of its own: its partitions are delayed.
+        // `BrokerBlockingSender` has no reconnect backoff; the partitions are delayed instead.
         let limits = ChannelLimits::of_blocking_thread(&shared.config, socket_timeout, Span::ZERO);
         Self {
             channel: Channel::new(ChannelId::Fetcher(id.0, id.1), Some(id.0), source, limits),
@@ -134,13 +134,13 @@ impl Fetcher {
         }
     }
 
-    /// Whether it has no partition.
+    /// Returns whether the thread has no partitions.
     pub(super) fn is_empty(&self) -> bool {
         self.partitions.is_empty()
     }
 
-    /// Follows a partition (`ReplicaManager.initialFetchOffset`): from its LEO on, if the leader tells that the logs part;
-    /// else from where the truncation that comes first will end, at its high watermark if nothing better is found.
+    /// Adds a partition (`ReplicaManager.initialFetchOffset`). With truncation on fetch it starts at the LEO. Otherwise
+    /// it is truncated first, with the high watermark as the fallback offset.
     pub(super) fn add(&mut self, partition: &Partition) {
         let truncating = !self.rules.truncates_on_fetch;
         let log = &partition.log;
@@ -160,13 +160,13 @@ impl Fetcher {
         }
     }
 
-    /// Partitions whose truncation is to be settled now.
+    /// Returns the partitions that need truncation and are not delayed.
     pub(super) fn truncating(&self) -> Vec<TopicPartition> {
         let now = |id: &TopicPartition| self.state(*id).is_some_and(|state| state.delayed_until.is_none());
         self.truncating.iter().copied().filter(now).collect()
     }
 
-    /// A partition's log ends where its leader's does, or earlier: it is fetched from `offset` on.
+    /// Marks a partition's truncation as complete; fetching resumes at `offset`.
     pub(super) fn truncated(&mut self, id: TopicPartition, offset: u64) {
         self.truncating.remove(&id);
         if let Some(state) = self.state(id) {
@@ -174,7 +174,7 @@ impl Fetcher {
         }
     }
 
-    /// Follows a partition no more.
+    /// Removes a partition.
     pub(super) fn remove(&mut self, id: TopicPartition) {
         let Some(state) = self.partitions.remove(id) else { return };
         if let Some(until) = state.delayed_until {
@@ -185,19 +185,19 @@ impl Fetcher {
         self.changed.insert(id);
     }
 
-    /// A partition's state.
+    /// Returns a partition's fetch state.
     pub(super) fn state(&self, id: TopicPartition) -> Option<FetchState> {
         self.partitions.get(id).copied()
     }
 
-    /// Changes the state of a partition that is followed.
+    /// Sets a partition's fetch state.
     pub(super) fn set(&mut self, id: TopicPartition, state: FetchState) {
         self.partitions.insert(id, state);
         self.changed.insert(id);
     }
 
-    /// A partition's state, if an answer to the last request fits it: it was not moved, delayed or added anew in another leader epoch
-    /// meanwhile (`AbstractFetcherThread.processFetchRequest`).
+    /// Returns a partition's state if the response to the last request still applies: the partition has not been moved,
+    /// delayed or re-added in another leader epoch (`AbstractFetcherThread.processFetchRequest`).
     pub(super) fn state_as_requested(&self, id: TopicPartition) -> Option<FetchState> {
         let requested = self.session.partitions.get(id)?;
         let epoch = requested.current_leader_epoch.filter(|_| self.rules.compares_leader_epochs);
@@ -208,25 +208,25 @@ impl Fetcher {
         })
     }
 
-    /// Whether the last request was made in the epoch that the partition is followed in now.
+    /// Returns whether the last request used the partition's current leader epoch.
     pub(super) fn has_requested_in_epoch(&self, id: TopicPartition) -> bool {
         let epoch = self.state(id).and_then(|state| self.rules.stated(state.leader_epoch));
         self.session.partitions.get(id).is_some_and(|requested| requested.current_leader_epoch == epoch)
     }
 
-    /// Something that the source is to know changed besides the position.
+    /// Marks a partition for resending after a change other than its fetch offset.
     pub(super) fn touch(&mut self, id: TopicPartition) {
         if self.partitions.contains_key(id) {
             self.changed.insert(id);
         }
     }
 
-    /// Whether the last request was about the partition too, whatever became of that since.
+    /// Returns whether the last request included the partition, even if it has since been removed.
     pub(super) fn has_requested(&self, id: TopicPartition) -> bool {
         self.session.partitions.contains_key(id)
     }
 
-    /// Fetches a partition not before `until`, unless it is delayed already.
+    /// Delays fetches of a partition until `until`, unless it is already delayed.
     pub(super) fn delay(&mut self, id: TopicPartition, until: Instant) {
         let Some(state) = self.state(id).filter(|state| state.delayed_until.is_none()) else { return };
         self.lookups.retain(|lookup| lookup.partition != id);
@@ -234,7 +234,7 @@ impl Fetcher {
         self.set(id, FetchState { delayed_until: Some(until), looking_up: false, ..state });
     }
 
-    /// The request failed: everything is delayed, and the next fetch opens a new session.
+    /// Handles a failed request: delays all partitions and resets the session.
     pub(super) fn fail_all(&mut self, until: Instant) {
         self.in_flight = None;
         self.reset_session();
@@ -244,12 +244,12 @@ impl Fetcher {
         }
     }
 
-    /// When the first delay ends.
+    /// Returns the earliest end of a delay.
     pub(super) fn first_delay(&self) -> Option<Instant> {
         self.delayed.first().map(|(until, _)| *until)
     }
 
-    /// Delays up to `now` are over.
+    /// Ends the delays that have expired by `now`.
     pub(super) fn end_delays(&mut self, now: Instant) {
         while let Some((until, id)) = self.delayed.first().copied()
             && until <= now
@@ -261,7 +261,7 @@ impl Fetcher {
         }
     }
 
-    /// Queues a question for an end of the leader's log.
+    /// Queues a ListOffsets lookup.
     pub(super) fn look_up(&mut self, id: TopicPartition, at: OffsetSpec) {
         if let Some(state) = self.state(id) {
             self.set(id, FetchState { looking_up: true, ..state });
@@ -269,12 +269,12 @@ impl Fetcher {
         }
     }
 
-    /// The next such question.
+    /// Returns the next queued lookup.
     pub(super) fn next_lookup(&self) -> Option<Lookup> {
         self.lookups.front().copied()
     }
 
-    /// Takes a question that was answered out; false if its partition has left or changed meanwhile.
+    /// Removes an answered lookup. Returns false if its partition was removed or changed in the meantime.
     pub(super) fn finish_lookup(&mut self, lookup: Lookup) -> bool {
         let current = self.lookups.front() == Some(&lookup);
         if current {
@@ -283,18 +283,18 @@ impl Fetcher {
         current
     }
 
-    /// Whether a request can be made of something.
+    /// Returns whether there is anything to request.
     pub(super) fn has_work(&self) -> bool {
         self.partitions.len() > self.delayed.len()
             || self.changed.iter().any(|id| self.session.partitions.contains_key(*id))
     }
 
-    /// Takes note of a fetch's answer: the session goes on, or ends.
+    /// Advances or resets the session after a fetch response.
     pub(super) fn on_session_answer(&mut self, session: u32, failed: bool) {
         if failed {
             self.reset_session();
         } else if !self.rules.has_sessions {
-            // The next fetch names everything again; the answer at hand is for what this one named.
+            // The next fetch is a full one. Keep the partitions, which are needed to process this response.
             self.session.next = FetchSession::default();
         } else if self.session.next.epoch == 0 {
             self.session.next = FetchSession { id: session, epoch: u32::from(session != 0) };
@@ -307,7 +307,8 @@ impl Fetcher {
         self.session = SessionHandler::default();
     }
 
-    /// The next fetch: everything to open a session, else what changed. `None` if there is nothing to fetch.
+    /// Builds the next fetch: full to open a session, otherwise incremental. Returns `None` if there is nothing to
+    /// fetch.
     pub(super) fn build(&mut self, shared: &Shared, logs: &Partitions) -> Option<FetchRequest> {
         let config = &*shared.config;
         let mut changed = std::mem::take(&mut self.changed);

@@ -3,24 +3,25 @@
 use super::fetcher::{Fetcher, FetcherId};
 use crate::id::{BrokerId, ConnId};
 
-/// Threads by source and number. An answer asks for its thread several times: sources are few, and numbers are dense.
+/// Fetcher threads, indexed by source broker and thread number. Each response needs several lookups; vectors suit that
+/// because sources are few and numbers are dense.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Fetchers(Vec<(BrokerId, Vec<Option<Fetcher>>)>);
 
 impl Fetchers {
-    /// A thread.
+    /// Returns a thread.
     pub(super) fn get(&self, (source, number): FetcherId) -> Option<&Fetcher> {
         let (_, threads) = self.0.iter().find(|(id, _)| *id == source)?;
         threads.get(usize::from(number))?.as_ref()
     }
 
-    /// A thread.
+    /// Returns a thread mutably.
     pub(super) fn get_mut(&mut self, (source, number): FetcherId) -> Option<&mut Fetcher> {
         let (_, threads) = self.0.iter_mut().find(|(id, _)| *id == source)?;
         threads.get_mut(usize::from(number))?.as_mut()
     }
 
-    /// The thread that a connection belongs to.
+    /// Returns the thread that owns a connection.
     pub(super) fn of_conn(&mut self, conn: ConnId) -> Option<(FetcherId, &mut Fetcher)> {
         for (source, threads) in &mut self.0 {
             for (number, thread) in threads.iter_mut().enumerate() {
@@ -34,7 +35,7 @@ impl Fetchers {
         None
     }
 
-    /// A thread, which is made if there is none.
+    /// Returns a thread, creating it if necessary.
     pub(super) fn get_or_insert_with(
         &mut self,
         (source, number): FetcherId,
@@ -51,7 +52,7 @@ impl Fetchers {
         threads[number].get_or_insert_with(make)
     }
 
-    /// Takes a thread out.
+    /// Removes and returns a thread.
     pub(super) fn remove(&mut self, (source, number): FetcherId) -> Option<Fetcher> {
         let at = self.0.iter().position(|(id, _)| *id == source)?;
         let threads = &mut self.0[at].1;
@@ -62,14 +63,14 @@ impl Fetchers {
         removed
     }
 
-    /// All, by source and number.
+    /// Iterates over the threads, ordered by source and number.
     pub(super) fn iter(&self) -> impl Iterator<Item = (FetcherId, &Fetcher)> {
         self.0.iter().flat_map(|(source, threads)| {
             (0..).zip(threads).filter_map(|(number, thread)| Some(((*source, number), thread.as_ref()?)))
         })
     }
 
-    /// All, by source and number.
+    /// Iterates mutably over the threads, ordered by source and number.
     pub(super) fn iter_mut(&mut self) -> impl Iterator<Item = (FetcherId, &mut Fetcher)> {
         self.0.iter_mut().flat_map(|(source, threads)| {
             (0..).zip(threads).filter_map(|(number, thread)| Some(((*source, number), thread.as_mut()?)))

@@ -1,4 +1,4 @@
-//! The following replica: what it takes from its leader, and where it cuts its log.
+//! The follower role: appending the leader's records and truncating the log.
 
 use std::sync::Arc;
 
@@ -10,12 +10,12 @@ use crate::kafka::protocol::{EpochEnd, ErrorCode, PartitionLeadership, RecordBat
 use crate::observation::{Observation, TruncateReason};
 use crate::world::Ctx;
 
-/// Why a follower cannot take what its leader sent.
+/// Reason why a follower cannot append fetched records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum AppendFailure {
-    /// The records do not begin at its LEO; the real replica throws.
+    /// The records do not begin at the LEO; Kafka throws an exception.
     Misplaced,
-    /// The disk refuses; its directory has been reported.
+    /// The write failed, and the log directory has been reported.
     Disk,
 }
 
@@ -42,7 +42,7 @@ impl Partition {
         true
     }
 
-    /// Ceases to lead: whatever waits here is answered.
+    /// Gives up leadership and completes all delayed requests.
     pub(super) fn step_down(&mut self, ctx: &mut Ctx<'_>, shared: &mut Shared) {
         self.announce(&mut shared.sessions, Wake::Everyone);
         self.observe_leader_end(ctx);
@@ -53,8 +53,8 @@ impl Partition {
         self.fail_waiters(ctx, shared, ErrorCode::NotLeaderOrFollower);
     }
 
-    /// Takes records and high watermark from the leader (`ReplicaFetcherThread.processPartitionData`). What the leader took
-    /// is taken unchecked (KAFKA-6003). Returns whether `log.flush.interval.messages` is reached.
+    /// Applies the leader's records and high watermark (`ReplicaFetcherThread.processPartitionData`). Records that the
+    /// leader accepted are not validated again (KAFKA-6003). Returns whether `log.flush.interval.messages` is reached.
     pub(super) fn append_as_follower(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -82,8 +82,8 @@ impl Partition {
         Ok(flush)
     }
 
-    /// The leader's may be lower than ours after an election: the follower takes it as it is. Consumers that read here may
-    /// have waited for it.
+    /// Adopts the leader's high watermark, even if an election has made it lower, and wakes consumers fetching from
+    /// this follower.
     pub(super) fn take_high_watermark(&mut self, ctx: &mut Ctx<'_>, shared: &mut Shared, leader_high_watermark: u64) {
         if self.log.set_high_watermark(leader_high_watermark) {
             self.observe_high_watermark(ctx);
@@ -91,9 +91,9 @@ impl Partition {
         }
     }
 
-    /// The leader told where the logs part (`AbstractFetcherThread.getOffsetTruncationState`, KIP-279): the log is cut there.
-    /// False if our floor epoch is smaller than the leader's: then it is cut to the end of ours, and the leader has to be
-    /// asked again.
+    /// Truncates to the epoch end offset reported by the leader (`AbstractFetcherThread.getOffsetTruncationState`,
+    /// KIP-279). Returns false if the local floor epoch is below the leader's: the log is then truncated to the end of
+    /// the local epoch, and the leader must be queried again.
     pub(super) fn truncate_to_epoch_end(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -112,7 +112,7 @@ impl Partition {
         settled
     }
 
-    /// Cuts the log so that it ends at `to` at the latest.
+    /// Truncates the log to end at or before `to`.
     pub(super) fn truncate(&mut self, ctx: &mut Ctx<'_>, shared: &mut Shared, to: u64, reason: TruncateReason) {
         let permitted = !self.is_leader() || shared.defects.has(Defect::TruncateAfterRoleChange);
         assert!(permitted, "a leader never truncates (KAFKA-13207)");
@@ -124,13 +124,13 @@ impl Partition {
         self.assert_sound(shared);
     }
 
-    /// Drops everything and begins anew where the leader's log begins.
+    /// Deletes all records and restarts the log at the leader's log start offset.
     pub(super) fn truncate_fully(&mut self, ctx: &mut Ctx<'_>, shared: &mut Shared, start: u64) {
         assert!(!self.is_leader(), "a leader never truncates (KAFKA-13207)");
         self.announce(&mut shared.sessions, Wake::Everyone);
         let (from, high_watermark) = (self.log.log_end(), self.log.high_watermark());
         let bytes = self.log.restart_at(start);
-        // KAFKA-9491 (R16): the defective log keeps a high watermark that lies before its first offset now.
+        // KAFKA-9491 (R16): with the bug, the high watermark stays below the new log start offset.
         if shared.defects.has(Defect::StaleHwAfterFullTruncation) {
             self.log.keep_stale_high_watermark(high_watermark);
         }

@@ -1,5 +1,5 @@
-//! What a fetcher thread does with answers (`AbstractFetcherThread.doWork`, `ReplicaFetcherThread`). The real thread blocks in
-//! each request; here [`ReplicaManager::pump`] goes on where it would.
+//! Response handling of the fetcher threads (`AbstractFetcherThread.doWork`, `ReplicaFetcherThread`). Kafka's thread
+//! blocks on each request; here [`ReplicaManager::pump`] resumes where the thread would.
 
 use super::fetcher::{FetchState, FetcherId, InFlight, Lookup};
 use super::follower::AppendFailure;
@@ -18,17 +18,17 @@ use crate::time::Span;
 use crate::world::{Ctx, Timer};
 
 impl ReplicaManager {
-    /// Something happened on a connection. Gives it back if the connection is none of the fetchers'.
+    /// Handles a connection event. Returns it if no fetcher owns the connection.
     pub fn on_conn(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, input: ConnInput) -> Option<ConnInput> {
         let Some((key, fetcher)) = self.fetchers.of_conn(input.conn()) else { return Some(input) };
         let event = fetcher.channel.on_input(ctx, input);
         self.on_channel_event(ctx, key, event);
-        // Consumers may wait for what came.
+        // Consumers may be waiting for the new records.
         self.complete_woken_fetches(ctx, cache);
         None
     }
 
-    /// A timer of a fetcher's channel fired.
+    /// Handles a timer of a fetcher's channel.
     pub fn on_channel_timer(&mut self, ctx: &mut Ctx<'_>, _cache: &MetadataCache, timer: ChannelTimer) {
         let ChannelId::Fetcher(source, number) = timer.channel else { return };
         let key = (source, number);
@@ -43,7 +43,7 @@ impl ReplicaManager {
             ChannelEvent::Connected | ChannelEvent::MayReconnect => self.pump(ctx, key),
             ChannelEvent::Response { response, .. } => self.on_response(ctx, key, response),
             ChannelEvent::Disconnected { .. } => {
-                // A request that fails, be it for want of a connection, delays every partition of the thread.
+                // Any failed request, including a failed connection attempt, delays all of the thread's partitions.
                 let until = ctx.now + self.fetch_backoff();
                 if let Some(fetcher) = self.fetchers.get_mut(key) {
                     fetcher.fail_all(until);
@@ -53,7 +53,7 @@ impl ReplicaManager {
         }
     }
 
-    /// Sends the next request of a thread, if it is free and has something to ask.
+    /// Sends a thread's next request, if it is idle and has work.
     pub(super) fn pump(&mut self, ctx: &mut Ctx<'_>, key: FetcherId) {
         let Some(fetcher) = self.fetchers.get(key) else { return };
         if fetcher.in_flight.is_some() || fetcher.flushes > 0 {
@@ -84,7 +84,7 @@ impl ReplicaManager {
         fetcher.in_flight = Some(in_flight);
     }
 
-    /// Lets every thread go on that can.
+    /// Resumes every thread that can proceed.
     pub(super) fn pump_all(&mut self, ctx: &mut Ctx<'_>) {
         let keys: Vec<_> = self.fetchers.iter().map(|(key, _)| key).collect();
         for key in keys {
@@ -119,8 +119,8 @@ impl ReplicaManager {
             let Some(fetcher) = self.fetchers.get(key) else { return };
             match fetcher.state_as_requested(fetched.partition) {
                 Some(state) => self.on_fetched_partition(ctx, key, state, fetched),
-                // An answer that no longer fits is not for this state. The defective thread cuts the log of whoever leads
-                // meanwhile (KAFKA-13207, R10).
+                // A stale response is ignored. With KAFKA-13207 (R10) it truncates the log even if this replica has
+                // become leader.
                 None if self.shared.defects.has(Defect::TruncateAfterRoleChange)
                     && fetcher.has_requested(fetched.partition) =>
                 {
@@ -150,7 +150,7 @@ impl ReplicaManager {
             ErrorCode::None if fetched.diverging_epoch.is_some() => {
                 let Some(partition) = self.partitions.get_mut(id) else { return };
                 if let Some(end) = fetched.diverging_epoch {
-                    // The answer's high watermark is not for a log that was not cut yet (KAFKA-14704, R11).
+                    // The response's high watermark does not apply before truncation (KAFKA-14704, R11).
                     if self.shared.defects.has(Defect::HwBeforeTruncation) {
                         partition.take_high_watermark(ctx, &mut self.shared, fetched.high_watermark);
                     }
@@ -164,7 +164,7 @@ impl ReplicaManager {
                     fetcher.look_up(id, OffsetSpec::Latest);
                 }
             }
-            // `onPartitionFenced`: the controller has told of the new epoch meanwhile. Whoever still waits for that gives the partition up.
+            // `onPartitionFenced`: retry if the new epoch has arrived since the request. Otherwise the partition fails.
             ErrorCode::FencedLeaderEpoch
                 if self.fetchers.get(key).is_some_and(|fetcher| !fetcher.has_requested_in_epoch(id)) =>
             {
@@ -202,14 +202,14 @@ impl ReplicaManager {
         if last_epoch.is_none() && state.answered {
             return;
         }
-        // KAFKA-15510: an empty first answer makes the defective follower forget the epoch of its last record.
+        // KAFKA-15510: with the bug, an empty first response clears the last fetched epoch.
         let kept = if self.shared.defects.has(Defect::ForgottenFetchedEpoch) { None } else { state.last_fetched_epoch };
         let last_fetched_epoch = last_epoch.or(kept);
         fetcher.set(id, FetchState { offset: partition.log.log_end(), last_fetched_epoch, answered: true, ..state });
     }
 
-    /// `AbstractFetcherThread.fetchOffsetAndTruncate`: cut to the leader's end if that is below ours; drop everything only if
-    /// ours is below the leader's start (KAFKA-2143).
+    /// `AbstractFetcherThread.fetchOffsetAndTruncate`: truncates to the leader's log end if that is below ours, and
+    /// truncates fully only if ours is below the leader's log start (KAFKA-2143).
     fn on_offsets(&mut self, ctx: &mut Ctx<'_>, key: FetcherId, lookup: Lookup, answer: Option<&OffsetAnswer>) {
         let id = lookup.partition;
         let Some(fetcher) = self.fetchers.get_mut(key) else { return };
@@ -252,7 +252,7 @@ impl ReplicaManager {
         error: ErrorCode,
     ) {
         if error == ErrorCode::FencedLeaderEpoch {
-            // The epoch sent is still the one we follow in: failed, until the controller tells a new one.
+            // The current epoch is fenced: the partition stays failed until the controller sends a new one.
             self.fail_fetcher(id);
         } else {
             self.back_off(ctx, key, id);
@@ -275,10 +275,10 @@ impl ReplicaManager {
         }
     }
 
-    /// Delays of a thread may be over.
+    /// Handles a thread's backoff timer.
     pub(super) fn on_fetcher_backoff(&mut self, ctx: &mut Ctx<'_>, key: FetcherId) {
         let Some(fetcher) = self.fetchers.get_mut(key) else { return };
-        // Of a clock that was slowed down meanwhile it is too early still: the timer is over, the delay is not.
+        // If the clock has slowed down, the timer can fire before the delay has ended.
         if let Some((armed, timer)) = fetcher.backoff_armed.take()
             && armed > ctx.now
         {
@@ -289,7 +289,7 @@ impl ReplicaManager {
         self.pump(ctx, key);
     }
 
-    /// A flush that a thread waited for is done.
+    /// Resumes a thread after a flush that it waited for.
     pub(super) fn on_fetcher_flushed(&mut self, ctx: &mut Ctx<'_>, key: FetcherId) {
         if let Some(fetcher) = self.fetchers.get_mut(key) {
             fetcher.flushes = fetcher.flushes.saturating_sub(1);

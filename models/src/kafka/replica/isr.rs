@@ -1,4 +1,4 @@
-//! The ISR as its leader sees it: committed, or with one change under way to the controller (KIP-497).
+//! The leader's view of the ISR: committed, or with one change in flight to the controller (KIP-497).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -6,29 +6,29 @@ use std::sync::Arc;
 use crate::id::{BrokerId, TopicPartition};
 use crate::kafka::protocol::AlterPartitionItem;
 
-/// `PartitionState`: the committed ISR and the change that is under way, if any.
+/// `PartitionState`: the committed ISR and the pending change, if any.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum IsrState {
-    /// Nothing is under way.
+    /// No change is pending.
     Committed(Arc<[BrokerId]>),
-    /// One replica is to join.
+    /// One replica is being added.
     PendingExpand {
-        /// The last one known to be stored.
+        /// The last committed ISR.
         committed: Arc<[BrokerId]>,
-        /// The one asked for.
+        /// The proposed ISR.
         proposed: Arc<[BrokerId]>,
     },
-    /// Replicas are to leave.
+    /// Replicas are being removed.
     PendingShrink {
-        /// The last one known to be stored.
+        /// The last committed ISR.
         committed: Arc<[BrokerId]>,
-        /// The one asked for.
+        /// The proposed ISR.
         proposed: Arc<[BrokerId]>,
     },
 }
 
 impl IsrState {
-    /// The committed ISR: what `acks=all` is accepted on.
+    /// Returns the committed ISR, which decides whether `acks=all` writes are accepted.
     pub(super) fn isr(&self) -> &Arc<[BrokerId]> {
         match self {
             Self::Committed(isr) => isr,
@@ -36,7 +36,7 @@ impl IsrState {
         }
     }
 
-    /// Every broker that may be in the ISR by now: what the high watermark waits for.
+    /// Returns every broker that may be in the ISR by now. The high watermark waits for all of them.
     pub(super) fn maximal_isr(&self) -> &Arc<[BrokerId]> {
         match self {
             Self::PendingExpand { proposed, .. } => proposed,
@@ -44,7 +44,7 @@ impl IsrState {
         }
     }
 
-    /// The ISR that was asked for, if a change is under way.
+    /// Returns the proposed ISR, if a change is pending.
     pub(super) fn proposed(&self) -> Option<&Arc<[BrokerId]>> {
         match self {
             Self::Committed(_) => None,
@@ -53,21 +53,21 @@ impl IsrState {
     }
 }
 
-/// `DefaultAlterPartitionManager`: ISR changes on their way to the controller. A partition has at most one, sent or not, and one
-/// request is under way at a time. What is submitted meanwhile waits for its answer, so that the first change of many goes alone.
+/// `DefaultAlterPartitionManager`: pending ISR changes, at most one per partition, with one request in flight at a
+/// time. Changes submitted meanwhile wait for the response, so the first change of a burst is sent alone.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct IsrChanges {
     unsent: BTreeMap<TopicPartition, AlterPartitionItem>,
     /// The next request, until the broker takes it.
     request: Vec<AlterPartitionItem>,
-    /// What is in `request`, or taken and not answered.
+    /// Partitions in `request`, or sent and not yet answered.
     in_flight: BTreeSet<TopicPartition>,
-    /// A request waits, or its answer is still being handled.
+    /// Whether a request is outstanding or its response is still being handled.
     busy: bool,
 }
 
 impl IsrChanges {
-    /// Queues a change. False if one of that partition is queued or under way (`OPERATION_NOT_ATTEMPTED`).
+    /// Queues a change. Returns false if the partition already has one queued or in flight (`OPERATION_NOT_ATTEMPTED`).
     pub(super) fn submit(&mut self, item: AlterPartitionItem) -> bool {
         if self.in_flight.contains(&item.partition) || self.unsent.contains_key(&item.partition) {
             return false;
@@ -77,7 +77,7 @@ impl IsrChanges {
         true
     }
 
-    /// `maybePropagateIsrChanges`: all that waits becomes a request, unless one is under way.
+    /// Batches all unsent changes into a request, unless one is in flight (`maybePropagateIsrChanges`).
     pub(super) fn propagate(&mut self) {
         if !self.busy && !self.unsent.is_empty() {
             self.busy = true;
@@ -86,28 +86,28 @@ impl IsrChanges {
         }
     }
 
-    /// Whether there is a next request.
+    /// Returns whether a request is ready to send.
     pub(super) fn has_request(&self) -> bool {
         !self.request.is_empty()
     }
 
-    /// The changes of the next request; none if there is nothing to send yet.
+    /// Takes the changes of the next request; empty if none is ready.
     pub(super) fn take(&mut self) -> Vec<AlterPartitionItem> {
         std::mem::take(&mut self.request)
     }
 
-    /// A change was answered.
+    /// Marks a partition's change as answered.
     pub(super) fn answered(&mut self, partition: TopicPartition) {
         self.in_flight.remove(&partition);
     }
 
-    /// A change has to be sent again as it is.
+    /// Queues a change to be sent again unmodified.
     pub(super) fn resend(&mut self, item: AlterPartitionItem) {
         self.in_flight.remove(&item.partition);
         self.unsent.insert(item.partition, item);
     }
 
-    /// Answers have been handled (`clearInFlightRequest`, once they were the last ones).
+    /// Allows the next request once all changes have been answered (`clearInFlightRequest`).
     pub(super) fn clear_in_flight(&mut self) {
         self.busy = !self.in_flight.is_empty();
     }

@@ -1,4 +1,4 @@
-//! The leading replica: appends, the high watermark, what followers fetch, and ISR changes.
+//! The leader role: appends, the high watermark, follower fetch state and ISR changes.
 
 use std::sync::Arc;
 
@@ -20,13 +20,13 @@ use crate::process::DiskError;
 use crate::time::{Instant, Span};
 use crate::world::Ctx;
 
-/// Where a produced batch stands in the log now.
+/// Position of a produced batch in the log.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Appended {
     pub(super) base_offset: u64,
-    /// `acks=all` waits until the high watermark is here.
+    /// The high watermark that `acks=all` waits for.
     pub(super) required: u64,
-    /// `log.flush.interval.messages` is reached: the answer waits for a flush.
+    /// Whether the response waits for a flush because `log.flush.interval.messages` is reached.
     pub(super) flush: bool,
 }
 
@@ -49,7 +49,7 @@ impl Partition {
         self.observe_leader_end(ctx);
         self.controller_epoch = told.controller_epoch;
         self.assign_remotes(&told.replicas, shared.broker);
-        // Pending changes are dropped; an answer to them will find another state.
+        // Drop any pending change; its response will no longer match the state.
         self.isr = IsrState::Committed(Arc::clone(&told.state.isr));
         let epoch_start = self.log.log_end();
         // Assigned before any append (KAFKA-7415).
@@ -79,7 +79,8 @@ impl Partition {
         self.remotes = others.map(|id| find(id).unwrap_or_else(|| RemoteReplica::new(id))).collect();
     }
 
-    /// `Partition.appendRecordsToLeader`: in-sync replicas first, then duplicate, epoch and sequence, then the append.
+    /// `Partition.appendRecordsToLeader`: checks the ISR size, then duplicates, producer epoch and sequence, then
+    /// appends.
     pub(super) fn append_as_leader(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -107,7 +108,7 @@ impl Partition {
         let check = self.log.producers().check(batch, untouched, ctx.wall, expiration)?;
         if let SequenceCheck::Duplicate(base_offset) = check {
             let required = base_offset + batch.values.len() as u64;
-            // A follower that the high watermark waited for may have ceased to count since the first attempt.
+            // The high watermark may no longer depend on a follower that held it back during the first attempt.
             self.maybe_increment_high_watermark(ctx, cache, shared);
             return Ok(Appended { base_offset, required, flush: false });
         }
@@ -120,8 +121,8 @@ impl Partition {
         Ok(Appended { base_offset, required: self.log.log_end(), flush })
     }
 
-    /// `LogSegment.append` begins with an entry in the indexes, once for all that it appends, if there was none for long. Without room
-    /// for it the real thread meets a SIGBUS, and the next append finds the disk full; here the directory fails at once.
+    /// Writes an index entry if one is due, as `LogSegment.append` does once before each append. On a full disk Kafka's
+    /// thread gets SIGBUS and the next append fails; here the directory fails immediately.
     pub(super) fn extend_indexes(&mut self, ctx: &mut Ctx<'_>, shared: &mut Shared) -> Result<(), DiskError> {
         let pages = self.log.files.index_room_at(self.log.active_bytes());
         if pages > 0 {
@@ -132,7 +133,7 @@ impl Partition {
         Ok(())
     }
 
-    /// Writes a batch that has its place. Returns whether `log.flush.interval.messages` is reached.
+    /// Writes a batch whose offsets are assigned. Returns whether `log.flush.interval.messages` is reached.
     pub(super) fn append(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -141,7 +142,7 @@ impl Partition {
     ) -> Result<bool, DiskError> {
         if let Err(error) = ctx.write_to(self.dir, batch.size.into()) {
             if error == DiskError::Full {
-                // What fits is written: recovery finds a torn batch at the end.
+                // The write is partial, so recovery finds a torn batch at the end.
                 self.log.torn += ctx.fill();
             }
             shared.storage.dirs.report(self.dir, error);
@@ -165,14 +166,15 @@ impl Partition {
         Ok(self.log.log_end() - self.log.synced() >= shared.config.log_flush_interval_messages)
     }
 
-    /// `Partition.maybeIncrementLeaderHW`: the least LEO of the maximal ISR and of those that are about to join it.
+    /// Advances the high watermark to the minimum LEO of the maximal ISR and the replicas about to join it
+    /// (`Partition.maybeIncrementLeaderHW`).
     pub(super) fn maybe_increment_high_watermark(
         &mut self,
         ctx: &mut Ctx<'_>,
         cache: &MetadataCache,
         shared: &mut Shared,
     ) {
-        // A high watermark whose place in the log cannot be found stays where it is (KAFKA-9491).
+        // A high watermark below the log start offset cannot be resolved, and never advances (KAFKA-9491).
         if !self.is_leader() || self.log.high_watermark() < self.log.log_start() {
             return;
         }
@@ -201,13 +203,14 @@ impl Partition {
         }
     }
 
-    /// Lets a produce request wait for the high watermark. Requests for duplicates may wait for less than later ones.
+    /// Parks a produce request until the high watermark reaches it. A duplicate may need a lower offset than requests
+    /// already waiting.
     pub(super) fn await_high_watermark(&mut self, waiter: ProduceWaiter) {
         let at = self.waiters.partition_point(|other| other.required <= waiter.required);
         self.waiters.insert(at, waiter);
     }
 
-    /// What `acks=all` gets once the high watermark is there (`Partition.checkEnoughReplicasReachOffset`).
+    /// Returns the `acks=all` result once the high watermark is reached (`Partition.checkEnoughReplicasReachOffset`).
     pub(super) fn acks_all_verdict(&self, shared: &Shared) -> ErrorCode {
         if self.isr.maximal_isr().len() >= self.min_isr(shared) {
             ErrorCode::None
@@ -231,14 +234,14 @@ impl Partition {
         }
     }
 
-    /// It does not lead any more, or is gone: nobody will complete what waits here.
+    /// Fails all delayed produces, after the replica has lost leadership or been removed.
     pub(super) fn fail_waiters(&mut self, ctx: &mut Ctx<'_>, shared: &mut Shared, error: ErrorCode) {
         for waiter in std::mem::take(&mut self.waiters) {
             shared.produces.resolve(ctx, &mut shared.answers, waiter.produce, waiter.slot, error);
         }
     }
 
-    /// A follower fetched and was not told to truncate (`Partition.updateFollowerFetchState`).
+    /// Updates a follower's state after a fetch that did not diverge (`Partition.updateFollowerFetchState`).
     pub(super) fn on_follower_fetch(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -280,8 +283,8 @@ impl Partition {
         }
     }
 
-    /// `Partition.maybeShrinkIsr`: members that are behind and were not caught up for `replica.lag.time.max.ms` leave, all at
-    /// once. A partition without new records never shrinks.
+    /// Removes, in one change, all members that are behind and have not caught up within `replica.lag.time.max.ms`
+    /// (`Partition.maybeShrinkIsr`). The ISR of an idle partition never shrinks.
     pub(super) fn maybe_shrink_isr(&mut self, ctx: &mut Ctx<'_>, shared: &mut Shared) {
         let IsrState::Committed(isr) = &self.isr else { return };
         if !self.is_leader() {
@@ -299,8 +302,8 @@ impl Partition {
         }
     }
 
-    /// Asks for an ISR. Returns false if an earlier change of this partition is under way: the answer is
-    /// OPERATION_NOT_ATTEMPTED at once then.
+    /// Proposes a new ISR. Returns false (OPERATION_NOT_ATTEMPTED) if an earlier change of this partition is still
+    /// pending.
     fn propose(&mut self, ctx: &mut Ctx<'_>, shared: &mut Shared, pending: IsrState) -> bool {
         let submitted = pending.proposed().is_some_and(|proposed| shared.isr_changes.submit(self.change(proposed)));
         if submitted {
@@ -326,7 +329,8 @@ impl Partition {
         }
     }
 
-    /// The controller answered a change (`Partition.submitAlterPartition`, `handleAlterPartitionError`).
+    /// Handles the controller's response to an ISR change (`Partition.submitAlterPartition`,
+    /// `handleAlterPartitionError`).
     pub(super) fn on_isr_answer(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -357,7 +361,7 @@ impl Partition {
                 self.partition_epoch = state.partition_epoch;
                 self.observe_change_end(ctx, Some(state.partition_epoch));
                 self.observe_isr(ctx);
-                // A follower that left may be at the log's end already: its next fetch is to be looked at.
+                // A removed follower may already be at the log end, so its next fetch must be examined.
                 self.announce(&mut shared.sessions, Wake::Nobody);
                 self.maybe_increment_high_watermark(ctx, cache, shared);
             }
@@ -368,14 +372,14 @@ impl Partition {
                 self.observe_isr(ctx);
                 self.announce(&mut shared.sessions, Wake::Nobody);
             }
-            // KAFKA-2729: the defective leader goes back, keeps the version that it has, and asks again and again.
+            // KAFKA-2729: with the bug, the leader reverts, keeps its stale version and retries forever.
             Err(ErrorCode::InvalidUpdateVersion) if shared.defects.has(Defect::CachedZkVersion) => {
                 self.isr = IsrState::Committed(Arc::clone(self.isr.isr()));
                 self.observe_change_end(ctx, None);
                 self.observe_isr(ctx);
                 self.announce(&mut shared.sessions, Wake::Nobody);
             }
-            // It stays pending until the controller tells a higher leader epoch.
+            // The change stays pending until the controller sends a higher leader epoch.
             Err(
                 ErrorCode::UnknownTopicOrPartition
                 | ErrorCode::FencedLeaderEpoch

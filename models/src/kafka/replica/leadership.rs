@@ -1,4 +1,4 @@
-//! What the controller tells a broker of its replicas (`ReplicaManager.becomeLeaderOrFollower`, `stopReplicas`).
+//! Role changes requested by the controller (`ReplicaManager.becomeLeaderOrFollower`, `stopReplicas`).
 
 use std::collections::BTreeSet;
 
@@ -16,8 +16,8 @@ use crate::world::Ctx;
 const UNFENCED_EPOCHS: [i32; 2] = [-2, -1];
 
 impl ReplicaManager {
-    /// Becomes leader or follower as told. A partition whose leader epoch is not higher than the known one is refused, so ISR
-    /// changes never arrive this way, and a repeated request is harmless.
+    /// Handles LeaderAndIsr. A partition is rejected unless its leader epoch increases, so ISR changes never arrive
+    /// this way and a repeated request is harmless.
     pub fn leader_and_isr(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -78,9 +78,9 @@ impl ReplicaManager {
         let mut moved = Vec::with_capacity(followers.len());
         for told in followers {
             let Some(partition) = self.partitions.get_mut(told.partition) else { continue };
-            // A leader that is not alive, or none at all: the log is made and the old role kept, without an error.
+            // Without a live leader, the log is created but the old role is kept, and no error is returned.
             let Some(leader) = told.state.leader.filter(|leader| cache.is_alive(*leader)) else { continue };
-            // KAFKA-7164: the defective broker hears nothing new in an epoch whose leader it follows already.
+            // KAFKA-7164: with the bug, a new epoch with the same leader does not restart the fetcher.
             let same_leader = partition.following == Some(leader);
             let skip = same_leader && self.shared.defects.has(Defect::SkipTruncationSameLeader);
             if partition.make_follower(ctx, &mut self.shared, told, leader) && !skip {
@@ -94,8 +94,8 @@ impl ReplicaManager {
         }
     }
 
-    /// Stops following, and deletes the replica if told so. A leader epoch below the known one is refused; sentinels are not
-    /// compared.
+    /// Handles StopReplica: stops following, and deletes the replica if requested. A leader epoch below the current one
+    /// is rejected, except for the sentinel values.
     pub fn stop_replica(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, request: &StopReplicaRequest) -> Response {
         self.accept_controller_epoch(request.controller_epoch);
         let mut results = Vec::with_capacity(request.partitions.len());
@@ -154,7 +154,7 @@ impl ReplicaManager {
         let Some(partition) = self.partitions.get_mut(id) else { return };
         assert!(
             !partition.is_leader() && leader != self.shared.broker,
-            "{id}: only a follower fetches, and from another"
+            "{id}: only a follower may fetch, and not from itself"
         );
         partition.following = Some(leader);
         self.shared.metrics.fetcher_removed(id);
@@ -163,7 +163,8 @@ impl ReplicaManager {
         fetcher.add(partition);
     }
 
-    /// A fetcher thread gives a partition up (`addFailedPartition`), until the controller tells of it again.
+    /// Marks a partition as failed (`addFailedPartition`). It is not fetched until the controller sends its state
+    /// again.
     pub(super) fn fail_fetcher(&mut self, id: TopicPartition) {
         self.remove_fetcher(id);
         self.shared.metrics.fetcher_failed(id);
@@ -181,8 +182,8 @@ impl ReplicaManager {
     }
 
     pub(super) fn shut_idle_fetchers(&mut self, ctx: &mut Ctx<'_>) {
-        // A real thread ends with the answer at hand. Where that matters (KAFKA-13207, R10), the model's waits for the answer
-        // under way instead: it stands for one that has come and is not handled yet.
+        // Kafka's thread finishes the response that it is processing. Where that matters (KAFKA-13207, R10), the model
+        // waits for the in-flight response, which represents one that was received but not yet processed.
         let waits = self.shared.defects.has(Defect::TruncateAfterRoleChange);
         let idle = |fetcher: &Fetcher| fetcher.is_empty() && !(waits && fetcher.in_flight.is_some());
         let keys: BTreeSet<_> = self.fetchers.iter().filter(|(_, f)| idle(f)).map(|(key, _)| key).collect();

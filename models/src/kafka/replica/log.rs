@@ -1,5 +1,5 @@
-//! `UnifiedLog`: the batches of one partition, with its high watermark, leader epochs and producers, and what of it a
-//! power loss would leave.
+//! `UnifiedLog`: the batches of one partition, with its high watermark, leader epochs, producer state and flushed
+//! offset.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -14,10 +14,10 @@ use crate::fingerprint::Fingerprint;
 use crate::kafka::protocol::RecordBatch;
 use crate::time::Instant;
 
-/// Batches of a sealed chunk. Clones share sealed chunks, so a log that goes on after a snapshot copies less than one chunk of
-/// pointers.
+/// Number of batches in a sealed chunk. Clones share sealed chunks, so appending after a snapshot copies less than one
+/// chunk of pointers.
 const CHUNK: usize = 16;
-/// Batches at the end among which readers are looked for first.
+/// Number of trailing batches that an offset lookup checks first.
 const TAIL: usize = 4;
 
 #[derive(Clone, Debug)]
@@ -27,25 +27,25 @@ struct Chunk {
     digest: Fingerprint,
 }
 
-/// What the batches that are gone from the front have left behind: where the digest and the producers of the others begin.
+/// Digest and producer state of the batches that were deleted from the front of the log.
 #[derive(Clone, Debug, Default)]
 struct Base {
     digest: Fingerprint,
     producers: ProducerStates,
 }
 
-/// What a power loss took from a log.
+/// The unflushed records that a power loss removed from a log.
 #[derive(Clone, Copy, Debug, Hash)]
 pub(super) struct LostTail {
-    /// LEO before.
+    /// LEO before the loss.
     pub(super) log_end: u64,
-    /// High watermark before.
+    /// High watermark before the loss.
     pub(super) high_watermark: u64,
-    /// Bytes that are gone.
+    /// Bytes lost.
     pub(super) bytes: u64,
 }
 
-/// What changes only when records come or go. Clones of a log share it until then.
+/// State that changes only when records are added or removed. Clones of a log share it (copy on write).
 #[derive(Clone, Debug, Default)]
 struct Content {
     base: Shared<Base>,
@@ -64,20 +64,20 @@ pub(super) struct Log {
     high_watermark: u64,
     digest: Fingerprint,
     content: Shared<Content>,
-    /// Everything below is on the disk itself.
+    /// Offset below which all records are flushed.
     synced: u64,
-    /// Rises when records are cut, so that a flush that began before does not vouch for what was appended since.
+    /// Incremented on truncation, so that an earlier flush does not cover records appended afterwards.
     generation: u64,
-    /// Bytes behind the last batch that a failed write left; recovery cuts them off.
+    /// Bytes that a failed write left after the last batch; recovery removes them.
     pub(super) torn: u64,
-    /// What lies beside its records.
+    /// Index and snapshot files.
     pub(super) files: SmallFiles,
     /// Set from a power loss until the log is loaded.
     pub(super) lost: Option<LostTail>,
 }
 
 impl Log {
-    /// An empty log.
+    /// Creates an empty log.
     pub(super) fn new() -> Self {
         Self {
             log_start: 0,
@@ -93,42 +93,42 @@ impl Log {
         }
     }
 
-    /// The first offset.
+    /// Returns the log start offset.
     pub(super) fn log_start(&self) -> u64 {
         self.log_start
     }
 
-    /// LEO: the offset after the last record.
+    /// Returns the LEO, the offset after the last record.
     pub(super) fn log_end(&self) -> u64 {
         self.log_end
     }
 
-    /// The high watermark; always within the log, but for [`Log::keep_stale_high_watermark`].
+    /// Returns the high watermark. It is within the log, except after [`Log::keep_stale_high_watermark`].
     pub(super) fn high_watermark(&self) -> u64 {
         self.high_watermark
     }
 
-    /// Its leader epochs.
+    /// Returns the leader epoch cache.
     pub(super) fn epochs(&self) -> &EpochCache {
         &self.content.epochs
     }
 
-    /// Its leader epochs, to be changed.
+    /// Returns the leader epoch cache mutably.
     pub(super) fn epochs_mut(&mut self) -> &mut EpochCache {
         &mut Shared::make_mut(&mut self.content).epochs
     }
 
-    /// Its idempotent producers.
+    /// Returns the idempotent producer state.
     pub(super) fn producers(&self) -> &ProducerStates {
         &self.content.producers
     }
 
-    /// Everything below is on the disk itself.
+    /// Returns the offset below which all records are flushed.
     pub(super) fn synced(&self) -> u64 {
         self.synced
     }
 
-    /// Names the present content for [`Log::mark_synced`].
+    /// Returns the truncation count to pass to [`Log::mark_synced`].
     pub(super) fn generation(&self) -> u64 {
         self.generation
     }
@@ -141,8 +141,8 @@ impl Log {
         changed
     }
 
-    /// Appends a batch that begins at LEO. Returns the base offset of the new segment if one was rolled
-    /// (`log.segment.bytes`, `log.roll.hours`): what lies below it is to be flushed.
+    /// Appends a batch that begins at the LEO. If a segment was rolled (`log.segment.bytes`, `log.roll.hours`), returns
+    /// its base offset, up to which the caller must flush.
     pub(super) fn append(&mut self, batch: Arc<RecordBatch>, limits: SegmentLimits) -> Option<u64> {
         assert_eq!(batch.base_offset, self.log_end, "a log has no holes");
         let content = Shared::make_mut(&mut self.content);
@@ -159,10 +159,10 @@ impl Log {
         rolled
     }
 
-    /// Cuts the log so that it ends at `to`, or at the beginning of the batch that holds it. The high watermark is clamped,
-    /// epochs and producers follow the content. Returns the bytes cut, `None` if there was nothing to cut.
+    /// Truncates the log to `to`, or to the start of the batch that contains it, and adjusts the high watermark, epochs
+    /// and producer state. Returns the bytes removed, or `None` if there was nothing to remove.
     pub(super) fn truncate(&mut self, to: u64) -> Option<u64> {
-        // The epoch of a leadership without records goes in any case (`UnifiedLog.truncateTo`).
+        // An epoch without records is removed even if no records are (`UnifiedLog.truncateTo`).
         let end = to.min(self.log_end);
         self.epochs_mut().truncate_from_end(end);
         if to >= self.log_end {
@@ -186,7 +186,7 @@ impl Log {
         Some(bytes)
     }
 
-    /// Drops everything and begins anew at `start` (`truncateFullyAndStartAt`). Returns the bytes dropped.
+    /// Deletes all records and restarts the log at `start` (`truncateFullyAndStartAt`). Returns the bytes freed.
     pub(super) fn restart_at(&mut self, start: u64) -> u64 {
         let bytes = self.content.segments.bytes() + self.torn + self.files.delete_snapshot();
         *self = Self { generation: self.generation + 1, files: self.files, ..Self::new() };
@@ -194,13 +194,13 @@ impl Log {
         bytes
     }
 
-    /// Puts the high watermark before the first offset, where no sound log has it.
+    /// Sets the high watermark without clamping, to reproduce one below the log start offset.
     pub(super) fn keep_stale_high_watermark(&mut self, value: u64) {
         self.high_watermark = value;
     }
 
-    /// Moves the first offset up, as the leader's did, but not beyond the high watermark: offsets below are readable no more.
-    /// Segments that lie wholly below wait for retention. Returns whether it moved.
+    /// Advances the log start offset, but not past the high watermark. Lower offsets become unreadable; their segments
+    /// are left for retention to delete. Returns whether the offset moved.
     pub(super) fn advance_log_start(&mut self, to: u64) -> bool {
         let to = to.min(self.high_watermark);
         let moves = to > self.log_start;
@@ -212,8 +212,8 @@ impl Log {
         moves
     }
 
-    /// `UnifiedLog.deleteOldSegments`: deletes the segments that retention does not keep. Returns their bytes, `None` if
-    /// there are none.
+    /// Deletes the segments that are past retention (`UnifiedLog.deleteOldSegments`). Returns their size in bytes, or
+    /// `None` if there are none.
     pub(super) fn delete_old_segments(&mut self, retention: Retention, wall: Instant) -> Option<u64> {
         let bounds = (self.log_start, self.high_watermark, self.log_end);
         let start = self.content.segments.retained_from(retention, bounds, wall)?;
@@ -222,7 +222,8 @@ impl Log {
         Some(bytes)
     }
 
-    /// Lets go of whole chunks, so that it costs a few pointers; what shares a chunk with the first offset stays unread.
+    /// Drops whole chunks only, which is cheap. Older batches in the chunk that contains `offset` remain but are never
+    /// read.
     fn drop_batches_below(&mut self, offset: u64) {
         let gone = self.content.sealed.partition_point(|chunk| chunk.batches[CHUNK - 1].next_offset() <= offset);
         if gone == 0 {
@@ -236,8 +237,8 @@ impl Log {
         }
     }
 
-    /// Batches from the one that holds `from` on, that end at or before `end`, of at most `max_bytes` in all; the first one
-    /// goes out in any case if `min_one`.
+    /// Returns up to `max_bytes` of batches, starting with the one that contains `from` and ending at or before `end`.
+    /// With `min_one`, the first batch is returned even if it is too large.
     pub(super) fn read(&self, from: u64, end: u64, max_bytes: u64, min_one: bool) -> Vec<Arc<RecordBatch>> {
         let (mut found, mut left) = (Vec::new(), max_bytes);
         for batch in (self.index_of(from)..self.len()).map(|index| self.get(index)) {
@@ -247,7 +248,7 @@ impl Log {
             }
             left = left.saturating_sub(size);
             if found.is_empty() {
-                // Mostly there is one, and a vector that grows would begin with four.
+                // Usually there is one batch, and a growing vector would allocate four.
                 found = Vec::with_capacity(1);
             }
             found.push(Arc::clone(batch));
@@ -255,9 +256,9 @@ impl Log {
         found
     }
 
-    /// Whether any batch from `from` on ends at or before `end`.
+    /// Returns whether any batch from `from` onwards ends at or before `end`.
     pub(super) fn has_batch(&self, from: u64, end: u64) -> bool {
-        // The batch that holds `from` ends behind it.
+        // The batch that contains `from` ends after it.
         if from >= end {
             return false;
         }
@@ -265,35 +266,35 @@ impl Log {
         index < self.len() && self.get(index).next_offset() <= end
     }
 
-    /// Everything below `offset` was on the disk when the flush ended that began with this `generation`.
+    /// Records a completed flush up to `offset`, unless the log was truncated since `generation`.
     pub(super) fn mark_synced(&mut self, offset: u64, generation: u64) {
         if generation == self.generation {
             self.synced = self.synced.max(offset.min(self.log_end));
         }
     }
 
-    /// Bytes that take room and are no records: a torn batch, and what a power loss has taken. They are counted once.
+    /// Returns and resets the disk space used by a torn batch and by records lost in a power loss.
     pub(super) fn take_garbage(&mut self) -> u64 {
         std::mem::take(&mut self.torn) + self.lost.as_mut().map_or(0, |lost| std::mem::take(&mut lost.bytes))
     }
 
-    /// Bytes of all its segments.
+    /// Returns the total size of the segments in bytes.
     pub(super) fn size(&self) -> u64 {
         self.content.segments.bytes()
     }
 
-    /// Bytes of the segment that is written to.
+    /// Returns the size of the active segment in bytes.
     pub(super) fn active_bytes(&self) -> u64 {
         self.content.segments.active_bytes()
     }
 
-    /// Bytes of the segments that recovery reads: from the one that holds `recovery_point` on.
+    /// Returns the bytes that recovery reads, starting with the segment that contains `recovery_point`.
     pub(super) fn bytes_to_recover(&self, recovery_point: u64) -> u64 {
         self.content.segments.bytes_from(recovery_point) + self.torn
     }
 
-    /// Power loss: of the batches that were not flushed as many survive as `survivors` says of their number. Returns whether any
-    /// is lost.
+    /// Simulates a power loss. `survivors` maps the number of unflushed batches to the number that survive. Returns
+    /// whether any were lost.
     pub(super) fn lose_page_cache(&mut self, survivors: impl FnOnce(u64) -> u64) -> bool {
         let before = (self.log_end, self.high_watermark);
         let first_unsynced = self.index_of(self.synced);
@@ -324,14 +325,14 @@ impl Log {
         }
     }
 
-    /// The index of the batch that holds `offset`, or [`Log::len`] if it is not below LEO.
+    /// Returns the index of the batch that contains `offset`, or [`Log::len`] if `offset` is at or past the LEO.
     fn index_of(&self, offset: u64) -> usize {
         if offset >= self.log_end {
             return self.len();
         }
         let Content { sealed: chunks, open, .. } = &*self.content;
         let sealed = chunks.len() * CHUNK;
-        // Readers are almost always at the tail, and what they read was just written: a search would touch colder batches.
+        // Readers are almost always at the tail, which is still in cache; a binary search would touch colder batches.
         let tail = open.len().saturating_sub(TAIL);
         if let Some(behind) = open[tail..].iter().rposition(|batch| batch.base_offset <= offset) {
             return sealed + tail + behind;
@@ -368,7 +369,7 @@ impl Log {
 }
 
 impl Hash for Log {
-    /// The digest stands for the batches, so that hashing a log does not cost its length.
+    /// Hashes the digest instead of the batches, so the cost does not grow with the log.
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.log_start, self.log_end, self.high_watermark, self.synced, self.generation).hash(state);
         self.digest.value().hash(state);
@@ -439,7 +440,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_log_equals_one_that_was_never_longer() {
+    fn a_truncated_log_equals_one_that_was_never_longer() {
         for keep in [0, 1, 63, 64, 65, 128, 200, 299] {
             let mut cut = log_of(300);
             cut.truncate(2 * keep + u64::from(keep > 0 && keep % 2 == 1)); // Also into the middle of a batch.
@@ -449,7 +450,7 @@ mod tests {
     }
 
     #[test]
-    fn a_log_without_its_front_reads_and_cuts_as_before() {
+    fn reads_and_truncation_work_after_old_segments_are_deleted() {
         let retention = Retention { age: None, bytes: Some(10_000) };
         let mut log = log_of(300); // Thirty segments of twenty offsets, of which ten stay.
         log.set_high_watermark(600);
@@ -461,7 +462,7 @@ mod tests {
         let mut whole = log_of(300);
         whole.truncate(500);
         log.truncate(500);
-        assert_eq!(log.digest.value(), whole.digest.value(), "the digest stands for what is gone too");
+        assert_eq!(log.digest.value(), whole.digest.value(), "the digest also covers deleted batches");
         append(&mut log, 9, 2);
         assert_eq!(log.read(500, 502, 100, true).len(), 1);
         log.truncate(100);
@@ -482,7 +483,7 @@ mod tests {
     }
 
     #[test]
-    fn a_flush_does_not_vouch_for_records_appended_after_a_cut() {
+    fn a_flush_does_not_cover_records_appended_after_a_truncation() {
         let mut log = log_of(8);
         let before = log.generation();
         log.truncate(4);

@@ -1,5 +1,5 @@
-//! The log directories (`LogManager`, `LogDirFailureChannel`): where a new log goes, what a directory's failure takes away,
-//! how its logs are recovered, and how it is closed cleanly.
+//! Log directories (`LogManager`, `LogDirFailureChannel`): log placement, directory failure, recovery and clean
+//! shutdown.
 
 use super::log::Log;
 use super::partition::{Partition, Wake};
@@ -12,29 +12,30 @@ use crate::process::DiskError;
 use crate::time::Span;
 use crate::world::Ctx;
 
-/// Why a broker ends without another word when its last log directory fails (`LogManager.handleLogDirFailure` halts the JVM).
+/// Exit reason when the last log directory fails (`LogManager.handleLogDirFailure` halts the JVM).
 pub(super) const LOG_DIRS_FAILED: &str = "all log directories have failed";
 
-/// Why a broker ends where an index file finds no room while logs are loaded: a SIGBUS, which Java makes an `InternalError`.
+/// Exit reason when an index file runs out of disk space during log loading: a SIGBUS, which Java raises as
+/// `InternalError`.
 pub(super) const INDEX_FAULT: &str = "no room for an index while logs were loaded";
 
-/// A small file.
+/// Nominal size of `meta.properties`.
 const META_BYTES: u64 = 100;
 
-/// Bytes that one recovery thread checks in a second: it reads every batch, checks its CRC and writes the indexes anew. Ours;
-/// Kafka states no number. It is the rate of one busy core on lz4 batches; the disk may be slower.
+/// Bytes per second for one recovery thread, which reads every batch, checks its CRC and rebuilds the indexes. Kafka
+/// documents no figure; this is our estimate for one busy core on lz4 batches. The disk may be slower.
 const RECOVERY_RATE: u64 = 200_000_000;
 
 /// One of `log.dirs`.
 #[derive(Clone, Debug, Hash)]
 struct Dir {
-    /// Whether `.kafka_cleanshutdown` is in it. It outlives the process, and the host: it is written with fsync.
+    /// Whether it contains `.kafka_cleanshutdown`. The file is fsynced, so it survives a power loss.
     clean: bool,
-    /// How many logs it holds.
+    /// Number of logs in the directory.
     logs: u32,
-    /// Whether it is in use. All are tried again at the next start.
+    /// Whether it is in use. Failed directories are retried at the next start.
     online: bool,
-    /// What its recovery still waits for: the disk, the threads.
+    /// Number of recovery tasks still running (the disk read and the threads).
     recovering: u8,
     /// Bytes that its recovery reads.
     recovery_bytes: u64,
@@ -44,14 +45,14 @@ struct Dir {
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Dirs {
     dirs: Vec<Dir>,
-    /// `LogDirFailureChannel`: reported by whoever met the error, not handled yet.
+    /// Failures that are reported but not yet handled (`LogDirFailureChannel`).
     reported: Vec<(u8, DiskError)>,
-    /// The index files are damaged or gone; the next start finds out.
+    /// Whether the index files are corrupt or missing. The next start detects this.
     indexes_damaged: bool,
 }
 
 impl Dirs {
-    /// `count` directories that have never been used. The first start finds nothing to recover in them.
+    /// Creates `count` empty directories, which need no recovery at the first start.
     pub(super) fn new(count: usize) -> Self {
         let dir = Dir { clean: false, logs: 0, online: true, recovering: 0, recovery_bytes: 0 };
         Self { dirs: vec![dir; count], reported: Vec::new(), indexes_damaged: false }
@@ -62,13 +63,13 @@ impl Dirs {
         self.reported.push((dir, error));
     }
 
-    /// A log of the directory is deleted.
+    /// Records the deletion of a log in `dir`.
     pub(super) fn forget(&mut self, dir: u8) {
         let logs = &mut self.dirs[usize::from(dir)].logs;
         *logs = logs.saturating_sub(1);
     }
 
-    /// The directories in use, in their order.
+    /// Returns the online directories, in order.
     pub(super) fn online(&self) -> Vec<u8> {
         (0u8..).zip(&self.dirs).filter(|(_, dir)| dir.online).map(|(number, _)| number).collect()
     }
@@ -79,7 +80,7 @@ impl Dirs {
         online.min_by_key(|(_, dir)| dir.logs).map(|(number, _)| number)
     }
 
-    /// The process stops existing.
+    /// Resets the in-memory state when the process exits.
     pub(super) fn crash(&mut self) {
         self.reported.clear();
         for dir in &mut self.dirs {
@@ -90,9 +91,10 @@ impl Dirs {
 }
 
 impl ReplicaManager {
-    /// `LogManager.loadLogs`. A directory that was closed cleanly is taken as it is. Of the others every segment that was not
-    /// flushed is read and its indexes are rebuilt, by `num.recovery.threads.per.data.dir` threads that take one log at a time.
-    /// Where index files are missing or damaged, every segment is, clean or not (`LogLoader.loadSegmentFiles`).
+    /// `LogManager.loadLogs`. A cleanly closed directory needs no recovery. In the others,
+    /// `num.recovery.threads.per.data.dir` threads, each taking one log at a time, read every unflushed segment and
+    /// rebuild its indexes. If index files are missing or corrupt, all segments are recovered even after a clean
+    /// shutdown (`LogLoader.loadSegmentFiles`).
     pub fn load_logs(&mut self, ctx: &mut Ctx<'_>) {
         let damaged = std::mem::take(&mut self.shared.storage.dirs.indexes_damaged);
         for dir in self.shared.storage.dirs.online() {
@@ -109,7 +111,7 @@ impl ReplicaManager {
         self.maybe_finish_loading(ctx);
     }
 
-    /// The index files of all logs are damaged, or removed by hand. A running broker has them mapped and does not notice.
+    /// Marks the index files of all logs as corrupt or deleted. A running broker has them mapped and does not notice.
     pub fn damage_indexes(&mut self) {
         self.shared.storage.dirs.indexes_damaged = true;
     }
@@ -138,7 +140,7 @@ impl ReplicaManager {
         state.recovery_bytes = bytes;
     }
 
-    /// The disk or the threads are done with a directory.
+    /// Handles the end of a directory's disk read or of its recovery threads.
     pub(super) fn recovered(&mut self, ctx: &mut Ctx<'_>, dir: u8) {
         let state = &mut self.shared.storage.dirs.dirs[usize::from(dir)];
         state.recovering = state.recovering.saturating_sub(1);
@@ -154,7 +156,8 @@ impl ReplicaManager {
         self.maybe_finish_loading(ctx);
     }
 
-    /// The end of recovery, log by log. All logs are tried; then the start ends, before the broker registers.
+    /// Finishes the recovery of each log in `dir`. All logs are tried before a failure is returned; an index failure
+    /// takes precedence and aborts start-up before registration.
     fn end_recovery(&mut self, ctx: &mut Ctx<'_>, dir: u8) -> Result<(), Unrecovered> {
         let logs = self.partitions.values_mut().filter(|partition| partition.dir == dir);
         let failures = logs.filter_map(|partition| end_recovery_of(ctx, partition).err());
@@ -196,7 +199,7 @@ impl ReplicaManager {
             });
         }
         for partition in std::mem::take(&mut self.vanished) {
-            // Nobody finds them missing but who watches from outside.
+            // The broker does not notice that these logs are missing; only the checkers do.
             ctx.observe(Observation::LogLoaded { partition, log_start: 0, leo: 0, high_watermark: 0 });
         }
         self.start_background_tasks(ctx);
@@ -218,8 +221,8 @@ impl ReplicaManager {
         Ok(())
     }
 
-    /// `LogDirFailureHandler`: what has been reported since the last call. To be called after every input. Returns whether a
-    /// directory went offline and others are left, so that the controller has to hear of it.
+    /// Handles the failures reported since the last call (`LogDirFailureHandler`). Call it after every input. Returns
+    /// whether the controller must be notified, because a directory went offline and others remain.
     pub fn handle_log_dir_failures(&mut self, ctx: &mut Ctx<'_>) -> bool {
         let mut tell = false;
         for (dir, error) in std::mem::take(&mut self.shared.storage.dirs.reported) {
@@ -250,7 +253,7 @@ impl ReplicaManager {
             let Some(mut partition) = self.partitions.remove(id) else { continue };
             partition.announce(&mut self.shared.sessions, Wake::Nobody);
             partition.observe_leader_end(ctx);
-            // Produce requests that wait for it time out: nobody looks at them any more.
+            // Its delayed produces are never checked again, and time out.
             self.offline.insert(id, Partition::new(id, dir, partition.log));
         }
         self.shut_idle_fetchers(ctx);
@@ -262,10 +265,11 @@ impl ReplicaManager {
         true
     }
 
-    /// `meta.properties` is written in every directory at every start, after the registration. Its failure ends the start-up.
+    /// Writes `meta.properties` to every directory, as on every start after registration. A failure aborts start-up.
     ///
     /// # Errors
-    /// A directory cannot be written to.
+    ///
+    /// A directory is not writable.
     pub fn write_meta(&self, ctx: &mut Ctx<'_>) -> Result<(), DiskError> {
         for dir in self.shared.storage.dirs.online() {
             ctx.write_to(dir, META_BYTES)?;
@@ -274,8 +278,8 @@ impl ReplicaManager {
         Ok(())
     }
 
-    /// `ReplicaManager.shutdown` and `LogManager.shutdown`: fetchers stop, everything is flushed. [`ReplicaManager::is_closed`]
-    /// tells when that is done.
+    /// Stops the fetchers and flushes all logs (`ReplicaManager.shutdown`, `LogManager.shutdown`).
+    /// [`ReplicaManager::is_closed`] reports completion.
     pub fn close_logs(&mut self, ctx: &mut Ctx<'_>) {
         for (_, fetcher) in std::mem::take(&mut self.fetchers).iter_mut() {
             fetcher.channel.shut(ctx);
@@ -284,7 +288,7 @@ impl ReplicaManager {
         ctx.fsync(token);
     }
 
-    /// The last flush ended: checkpoints and markers are written for the directories that it worked for.
+    /// Writes checkpoints and clean shutdown markers for the directories whose final flush succeeded.
     pub(super) fn on_closed(&mut self, ctx: &mut Ctx<'_>, result: Result<(), DiskError>) {
         self.closed = true;
         let (mut bytes, mut closed) = (0, result);
@@ -304,25 +308,27 @@ impl ReplicaManager {
         ctx.observe(Observation::LogsClosed { clean: closed.is_ok(), bytes });
     }
 
-    /// Whether [`ReplicaManager::close_logs`] has come to its end.
+    /// Returns whether [`ReplicaManager::close_logs`] has completed.
     pub fn is_closed(&self) -> bool {
         self.closed
     }
 }
 
-/// Why the logs of a directory could not be recovered.
+/// Reason why a directory's recovery failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Unrecovered {
-    /// An index file has no room: the whole start ends.
+    /// No space for an index file, which aborts start-up.
     Index,
-    /// The directory is to go offline.
+    /// An I/O error, which takes the directory offline.
     Dir(DiskError),
 }
 
-/// `LogSegment.recover`, then `LogLoader.recoverSegment`. The indexes are rebuilt in the pages that they have, and trimmed; the
-/// first torn batch ends the log; a snapshot of its producers is written, in place of the one that its last recovery or clean stop
-/// has left. So on a full disk a log needs room for its first snapshot, and where blocks are smaller than pages its second recovery
-/// needs what the first one trimmed. Both were seen on 3.6.2 with ext4.
+/// `LogSegment.recover`, then `LogLoader.recoverSegment`. Rebuilds and trims the indexes in their existing pages,
+/// truncates the log at the first torn batch, and writes a producer snapshot, replacing the one from the last recovery
+/// or clean shutdown.
+///
+/// On a full disk, a log therefore needs space for its first snapshot; and if blocks are smaller than pages, its second
+/// recovery needs the space that the first one trimmed. Both were observed on 3.6.2 with ext4.
 fn end_recovery_of(ctx: &mut Ctx<'_>, partition: &mut Partition) -> Result<(), Unrecovered> {
     let pages = partition.log.files.index_room();
     if pages > 0 {
@@ -333,7 +339,7 @@ fn end_recovery_of(ctx: &mut Ctx<'_>, partition: &mut Partition) -> Result<(), U
     close_small_files(ctx, partition).map_err(Unrecovered::Dir)
 }
 
-/// `ProducerStateManager.takeSnapshot`, and the indexes are trimmed.
+/// Trims the indexes and writes a producer snapshot (`ProducerStateManager.takeSnapshot`).
 fn close_small_files(ctx: &mut Ctx<'_>, partition: &mut Partition) -> Result<(), DiskError> {
     let (log, block) = (&mut partition.log, ctx.disk.block);
     ctx.free(log.files.trim_indexes(log.active_bytes(), block));
@@ -345,7 +351,7 @@ fn close_small_files(ctx: &mut Ctx<'_>, partition: &mut Partition) -> Result<(),
     Ok(())
 }
 
-/// The most bytes that any of `threads` threads has to check, each taking the next log when it is free.
+/// Returns the bytes processed by the busiest of `threads` threads, when each takes the next log as it becomes free.
 fn longest_thread(logs: &[u64], threads: usize) -> u64 {
     let mut busy = vec![0u64; threads.clamp(1, logs.len().max(1))];
     for bytes in logs {

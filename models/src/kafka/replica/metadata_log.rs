@@ -1,5 +1,5 @@
-//! What brokers hear of their replicas in KRaft mode alone (`ReplicaManager.applyDelta`): a metadata log tells each change of an ISR, and
-//! that a partition has no leader. The controller of ZooKeeper mode tells neither.
+//! Replica updates specific to KRaft mode (`ReplicaManager.applyDelta`). The metadata log reports every ISR change and
+//! the loss of a leader; the ZooKeeper-mode controller reports neither.
 
 use std::sync::Arc;
 
@@ -29,7 +29,7 @@ impl ReplicaManager {
         self.shared.broker_epoch = Some(epoch);
     }
 
-    /// Takes what [`ReplicaManager::leader_and_isr`] would not: to be called before it with the same partitions.
+    /// Applies the changes that [`ReplicaManager::leader_and_isr`] ignores. Call it first, with the same partitions.
     pub fn follow_metadata(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, news: &[PartitionLeadership]) {
         for told in news {
             let (id, state) = (told.partition, &told.state);
@@ -54,7 +54,7 @@ impl ReplicaManager {
         self.complete_woken_fetches(ctx, cache);
     }
 
-    /// Nobody leads: whoever did ceases to, and whoever followed has nobody to follow.
+    /// Makes a partition leaderless: a leader steps down, and a follower stops fetching.
     fn lose_leader(&mut self, ctx: &mut Ctx<'_>, id: TopicPartition, told: &PartitionLeadership) {
         self.remove_fetcher(id);
         let Some(partition) = self.partitions.get_mut(id) else { return };
@@ -69,7 +69,8 @@ impl ReplicaManager {
 }
 
 impl Partition {
-    /// Another state in the same leader epoch: its ISR counts for the leader, whether it has asked for it or not.
+    /// Applies a new state within the same leader epoch. A leader adopts the ISR whether or not it requested the
+    /// change.
     fn take_isr(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, shared: &mut Shared, state: &LeaderAndIsr) {
         self.partition_epoch = state.partition_epoch;
         if !self.is_leader() {

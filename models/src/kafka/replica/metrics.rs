@@ -8,20 +8,20 @@ use crate::id::TopicPartition;
 use crate::kafka::metrics::{Metric, Metrics};
 use crate::world::Ctx;
 
-/// What they are made of.
+/// State behind the replica metrics.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct ReplicaMetrics {
     pub(super) metrics: Metrics,
     /// Whether a role or a committed ISR has changed since they were reported.
     pub(super) changed: bool,
-    /// `FetcherLagStats`, without those that do not lag.
+    /// `FetcherLagStats`, omitting partitions with zero lag.
     lags: BTreeMap<TopicPartition, u64>,
     /// `AbstractFetcherManager.failedPartitions`.
     failed: BTreeSet<TopicPartition>,
 }
 
 impl ReplicaMetrics {
-    /// The leader's answer left the follower this many records behind its high watermark.
+    /// Records a follower's lag, in records behind the leader's high watermark.
     pub(super) fn lag(&mut self, partition: TopicPartition, lag: u64) {
         if lag > 0 {
             self.changed |= self.lags.insert(partition, lag) != Some(lag);
@@ -30,12 +30,12 @@ impl ReplicaMetrics {
         }
     }
 
-    /// A fetcher has given the partition up.
+    /// Records that a fetcher marked the partition as failed.
     pub(super) fn fetcher_failed(&mut self, partition: TopicPartition) {
         self.changed |= self.failed.insert(partition);
     }
 
-    /// No fetcher has the partition any more.
+    /// Records that the partition was removed from its fetcher.
     pub(super) fn fetcher_removed(&mut self, partition: TopicPartition) {
         self.lag(partition, 0);
         self.changed |= self.failed.remove(&partition);
@@ -43,7 +43,7 @@ impl ReplicaMetrics {
 }
 
 impl ReplicaManager {
-    /// Reports what has changed. To be called after every input.
+    /// Reports the metrics that have changed. Call it after every input.
     pub fn report_metrics(&mut self, ctx: &mut Ctx<'_>) {
         let ReplicaMetrics { metrics, changed, lags, failed } = &mut self.shared.metrics;
         if !std::mem::take(changed) {
@@ -61,9 +61,9 @@ impl ReplicaManager {
             under_min += u64::from(in_sync < least);
             at_min += u64::from(in_sync == least);
         }
-        // A replica whose role nobody has told is not in `allPartitions`.
-        let told = |partition: &&Partition| partition.leader_epoch >= 0;
-        let known = self.partitions.values().filter(told).count() as u64;
+        // A replica without an assigned role is not in `allPartitions`.
+        let has_role = |partition: &&Partition| partition.leader_epoch >= 0;
+        let known = self.partitions.values().filter(has_role).count() as u64;
         for (metric, value) in [
             (Metric::LeaderCount, led),
             (Metric::PartitionCount, known),

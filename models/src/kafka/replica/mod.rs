@@ -1,21 +1,24 @@
-//! Replication inside a broker: `ReplicaManager` and all below it.
+//! Replication inside a broker: `ReplicaManager` and the classes below it.
 //!
-//! | file | what | in Kafka |
+//! | file | subject | in Kafka |
 //! |---|---|---|
-//! | `log`, `segments`, `epoch_cache`, `producer_state` | one partition's records | `UnifiedLog`, `LogSegments`, `LeaderEpochFileCache`, `ProducerStateManager` |
+//! | `log`, `segments` | one partition's records | `UnifiedLog`, `LogSegments` |
+//! | `epoch_cache`, `producer_state` | state derived from the log | `LeaderEpochFileCache`, `ProducerStateManager` |
 //! | `retention` | deletion of old segments | `LogManager.cleanupLogs` |
-//! | `storage` | fsyncs, checkpoints, crash | `LogManager`, `CheckpointFile` |
-//! | `log_dirs` | directories: placement, recovery, failure, clean shutdown | `LogManager`, `LogDirFailureChannel` |
-//! | `partition`, `leader`, `follower`, `remote`, `isr` | one replica and its role | `Partition`, `Replica`, `PartitionState` |
-//! | `leadership` | what the controller tells | `becomeLeaderOrFollower`, `stopReplicas` |
-//! | `metadata_log` | what it does not tell in ZooKeeper mode | `applyDelta` |
-//! | `produce`, `purgatory` | requests that append | `appendRecords`, `DelayedProduce` |
-//! | `coordinator` | what group coordinators append and read | `appendRecords`, `GroupMetadataManager` |
-//! | `fetch`, `session`, `selector` | serving fetches | `fetchMessages`, `DelayedFetch`, `FetchSession`, `ReplicaSelector` |
-//! | `invariants` | what holds in every replica, asserted | |
-//! | `metrics` | what it tells of itself | gauges and meters of `ReplicaManager`, `ReplicaFetcherManager` |
-//! | `fetcher`, `following` | fetching | `AbstractFetcherThread`, `ReplicaFetcherThread` |
-//! | `truncation` | where a follower cuts its log before it fetches, before 2.7 | `AbstractFetcherThread.maybeTruncate` |
+//! | `storage` | fsyncs, checkpoints, crashes | `LogManager`, `CheckpointFile` |
+//! | `log_dirs` | placement, recovery, failure, clean shutdown | `LogManager`, `LogDirFailureChannel` |
+//! | `partition`, `leader`, `follower` | one replica and its role | `Partition` |
+//! | `remote`, `isr` | the leader's view of its followers | `Replica`, `PartitionState` |
+//! | `leadership` | controller requests | `becomeLeaderOrFollower`, `stopReplicas` |
+//! | `metadata_log` | KRaft-only updates | `applyDelta` |
+//! | `produce`, `purgatory` | produce requests | `appendRecords`, `DelayedProduce` |
+//! | `coordinator` | group coordinator appends and reads | `appendRecords`, `GroupMetadataManager` |
+//! | `fetch`, `session` | serving fetches | `fetchMessages`, `DelayedFetch`, `FetchSession` |
+//! | `selector` | preferred read replicas | `ReplicaSelector` |
+//! | `invariants` | internal assertions | |
+//! | `metrics` | gauges and meters | `ReplicaManager`, `ReplicaFetcherManager` |
+//! | `fetcher`, `following` | fetching from leaders | `AbstractFetcherThread`, `ReplicaFetcherThread` |
+//! | `truncation` | truncation before fetching, before 2.7 | `AbstractFetcherThread.maybeTruncate` |
 //!
 //! Not modelled: moving logs between directories, compaction, DeleteRecords, transactions, quotas.
 
@@ -77,10 +80,10 @@ use crate::time::Span;
 use crate::world::Ctx;
 
 crate::numbered! {
-    /// What its timers carry.
+    /// The replica manager's timers.
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]
     pub enum ReplicaTimer {
-        /// `isr-expiration`: look for members of ISRs that lag.
+        /// `isr-expiration`: check for lagging ISR members.
         IsrExpiration = 0,
         /// `highwatermark-checkpoint`.
         HighWatermarkCheckpoint = 1,
@@ -88,13 +91,13 @@ crate::numbered! {
         RecoveryPointCheckpoint = 2,
         /// `kafka-log-retention`.
         LogRetention = 3,
-        /// The recovery threads of a directory have checked everything that they were given.
+        /// The recovery threads of a directory have finished.
         RecoveryThreads(u8) = 4,
         /// `kafka-log-flusher`, if `log.flush.interval.ms` is set.
         LogFlush = 5,
-        /// A waiting produce request may have timed out.
+        /// A delayed produce may have timed out.
         ProduceExpiry = 6,
-        /// A waiting fetch may have waited long enough.
+        /// A delayed fetch may have timed out.
         FetchExpiry = 7,
         /// Delayed partitions of a fetcher (source, number) may be fetched again.
         FetcherBackoff((BrokerId, u16)) = 8,
@@ -103,29 +106,29 @@ crate::numbered! {
 
 type Partitions = ByPartition<Partition>;
 
-/// The replicas of one broker. A part of the broker's process: it sees the inputs that concern it, and answers requests
-/// itself. After any call the broker looks at [`ReplicaManager::take_isr_changes`].
+/// The replicas of one broker. It runs inside the broker process, receives the inputs that concern it, and sends its
+/// own responses. After any call the broker must check [`ReplicaManager::take_isr_changes`].
 #[derive(Clone, Debug, Hash)]
 pub struct ReplicaManager {
     partitions: Partitions,
-    /// Replicas in directories that failed (`HostedPartition.Offline`): their logs may be found again at the next start.
+    /// Replicas in failed directories (`HostedPartition.Offline`). Their logs may reappear at the next start.
     offline: Partitions,
-    /// Partitions whose logs have gone with the disk since the last start.
+    /// Partitions whose logs were lost with the disk since the last start.
     vanished: Vec<TopicPartition>,
     fetchers: Fetchers,
     shared: Shared,
     addresses: Addresses,
     controller_epoch: i32,
-    /// For the group coordinator, besides what the purgatory has for it.
+    /// Events for the group coordinator, in addition to those held by the purgatory.
     coordinator_events: Vec<CoordinatorEvent>,
     loaded: bool,
-    /// Everything is flushed, and the process is about to end.
+    /// Whether all logs are flushed and the process is about to exit.
     closed: bool,
     checkpointing: bool,
 }
 
 impl ReplicaManager {
-    /// A broker without replicas.
+    /// Creates a replica manager without replicas.
     pub fn new(
         broker: BrokerId,
         config: Arc<BrokerConfig>,
@@ -167,7 +170,8 @@ impl ReplicaManager {
         }
     }
 
-    /// Where the broker's answers go out. It stands here because most of them are given here, long after the request.
+    /// Returns the broker's response sender. It lives here because most responses are sent from here, long after the
+    /// request.
     pub fn answers(&mut self) -> &mut Answers {
         &mut self.shared.answers
     }
@@ -177,22 +181,22 @@ impl ReplicaManager {
         self.shared.timer_phase = phase;
     }
 
-    /// The largest controller epoch seen.
+    /// Returns the highest controller epoch seen.
     pub fn controller_epoch(&self) -> i32 {
         self.controller_epoch
     }
 
-    /// Takes note of a controller epoch.
+    /// Records a controller epoch.
     pub fn accept_controller_epoch(&mut self, epoch: i32) {
         self.controller_epoch = self.controller_epoch.max(epoch);
     }
 
-    /// Where epochs end in the logs that this broker leads (`lastOffsetForLeaderEpoch`).
+    /// Returns epoch end offsets for partitions that this broker leads (`lastOffsetForLeaderEpoch`).
     pub fn offsets_for_leader_epoch(&self, queries: &[EpochQuery]) -> Response {
         let answer = |query: &EpochQuery| {
             let end = self.led(query.partition, query.current_leader_epoch).map(|partition| {
                 let end = partition.log.epochs().end_offset_for(query.leader_epoch, partition.log.log_end());
-                // Version 0 of the answer has no room for the epoch (KAFKA-6361).
+                // Version 0 of the response has no epoch field (KAFKA-6361).
                 let coarse = self.shared.defects.has(Defect::EpochQueryTooCoarse);
                 end.map(|end| if coarse { EpochEnd { epoch: UNDEFINED_EPOCH, ..end } } else { end })
             });
@@ -202,8 +206,9 @@ impl ReplicaManager {
         Response::OffsetsForLeaderEpoch(queries.iter().map(answer).collect())
     }
 
-    /// Where logs that this broker leads begin and end: for followers the log's end, for clients the high watermark, which a
-    /// new leader does not tell before it has reached the start of its own epoch (KIP-207); the defective one does (R12).
+    /// Handles ListOffsets for partitions that this broker leads. The latest offset is the log end for followers and
+    /// the high watermark for clients. A new leader withholds the high watermark until it reaches the start of its own
+    /// epoch (KIP-207), except with known bug R12.
     pub fn list_offsets(&self, queries: &[OffsetQuery]) -> Response {
         let find = |query: &OffsetQuery| {
             let partition = self.led(query.partition, query.current_leader_epoch)?;
@@ -229,7 +234,7 @@ impl ReplicaManager {
         Response::ListOffsets(queries.iter().map(answer).collect())
     }
 
-    /// `getPartitionOrError` of a replica that is not there: `otherwise`, unless its directory has failed.
+    /// Returns the error for a missing replica (`getPartitionOrError`): `otherwise`, unless its directory has failed.
     fn missing(&self, id: TopicPartition, otherwise: ErrorCode) -> ErrorCode {
         if self.offline.contains_key(id) { ErrorCode::KafkaStorageError } else { otherwise }
     }
@@ -240,7 +245,7 @@ impl ReplicaManager {
         Ok(partition)
     }
 
-    /// A client's or follower's connection is gone: what waits on it is dropped, its fetch session ends.
+    /// Drops the delayed requests and the fetch session of a closed client or follower connection.
     pub fn on_client_closed(&mut self, _ctx: &mut Ctx<'_>, conn: ConnId) {
         self.shared.produces.drop_conn(conn);
         if let Some(session) = self.shared.sessions.of_conn(conn) {
@@ -248,29 +253,29 @@ impl ReplicaManager {
         }
     }
 
-    /// The epoch of the controller that told of a partition last; an ISR written to ZooKeeper carries it.
+    /// Returns the epoch of the controller that last updated the partition. ISR writes to ZooKeeper carry it.
     pub fn controller_epoch_of(&self, partition: TopicPartition) -> i32 {
         self.partitions.get(partition).map_or(0, |partition| partition.controller_epoch)
     }
 
-    /// Whether [`ReplicaManager::take_isr_changes`] would give any. It is asked at every input.
+    /// Returns whether [`ReplicaManager::take_isr_changes`] would return any. Called on every input.
     pub fn has_isr_changes(&self) -> bool {
         self.shared.isr_changes.has_request()
     }
 
-    /// The ISR changes of the next AlterPartition request; empty if there are none or if an earlier request is not answered
-    /// yet. They are in flight until [`ReplicaManager::on_isr_answer`].
+    /// Takes the ISR changes for the next AlterPartition request; empty if there are none or an earlier request is
+    /// unanswered. They are in flight until [`ReplicaManager::on_isr_answer`].
     pub fn take_isr_changes(&mut self) -> Vec<AlterPartitionItem> {
         self.shared.isr_changes.take()
     }
 
-    /// After a request that was refused as a whole has rested.
+    /// Resends ISR changes after the backoff that follows a top-level error.
     pub fn retry_isr_changes(&mut self) {
         self.shared.isr_changes.propagate();
     }
 
-    /// The answer to them. Those that it leaves out are sent again. After an error for the whole request that happens with the
-    /// next change, or at [`ReplicaManager::retry_isr_changes`].
+    /// Handles the response to ISR changes, and resends those that it omits. After a top-level error they are resent
+    /// with the next change or by [`ReplicaManager::retry_isr_changes`].
     pub fn on_isr_answer(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -297,7 +302,7 @@ impl ReplicaManager {
         self.complete_woken_fetches(ctx, cache);
     }
 
-    /// One of its timers fired.
+    /// Handles a timer.
     pub fn on_timer(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, timer: ReplicaTimer) {
         match timer {
             ReplicaTimer::IsrExpiration => {

@@ -1,4 +1,4 @@
-//! `Partition`: one replica with its role. Leader and follower each have a file of their own; here is what both need.
+//! `Partition`: one replica and its role. This file has the code that leader and follower share.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ use crate::observation::{Observation, ReplicaRole};
 use crate::time::Span;
 use crate::world::Ctx;
 
-/// What the partitions of a broker share.
+/// State shared by all partitions of a broker.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Shared {
     pub(super) broker: BrokerId,
@@ -49,8 +49,8 @@ pub(super) struct Shared {
 }
 
 impl Shared {
-    /// Whether the answer to a follower's fetch tells it where its log parts from the leader's. Brokers of 2.7 speak the protocol
-    /// that has it, but ask for epochs all the same (KAFKA-10554).
+    /// Returns whether followers truncate on a diverging epoch in the fetch response. Kafka 2.7 has the protocol
+    /// support but still sends epoch queries (KAFKA-10554).
     pub(super) fn truncates_on_fetch(&self) -> bool {
         self.protocol.truncates_on_fetch() && self.release.is_none_or(|release| release.has("2.8.0"))
     }
@@ -60,7 +60,7 @@ impl Shared {
         Span::from_ms(self.config.replica_lag_time_max_ms.into())
     }
 
-    /// When a segment is full.
+    /// Returns the limits at which a segment rolls.
     pub(super) fn segment_limits(&self) -> SegmentLimits {
         SegmentLimits::of(&self.config)
     }
@@ -73,14 +73,14 @@ pub(super) struct Watcher {
     replica: Option<BrokerId>,
 }
 
-/// Which waiting fetches a change wakes.
+/// The delayed fetches that a change wakes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Wake {
-    /// None: they will see it in their next answer.
+    /// None: they see the change in their next response.
     Nobody,
     /// Those that read up to the high watermark.
     Consumers,
-    /// Those that read up to the log's end.
+    /// Those that read up to the log end.
     Followers,
     /// All.
     Everyone,
@@ -94,20 +94,21 @@ pub(super) struct ProduceWaiter {
     pub(super) slot: u32,
 }
 
-/// What a read found.
+/// Result of reading one partition.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Read {
     pub(super) error: Option<ErrorCode>,
     pub(super) high_watermark: u64,
     pub(super) log_start: u64,
     pub(super) diverging: Option<EpochEnd>,
-    /// The follower that the reader is sent to; nothing was read then.
+    /// The preferred read replica. If set, nothing was read.
     pub(super) preferred: Option<BrokerId>,
     pub(super) records: Vec<Arc<RecordBatch>>,
 }
 
 impl Read {
-    /// Whether the fetcher does not know it (`FetchSession.CachedPartition.maybeUpdateResponseData`).
+    /// Returns whether the result must be included in an incremental response
+    /// (`FetchSession.CachedPartition.maybeUpdateResponseData`).
     pub(super) fn is_news(&self, known: &SessionPartition) -> bool {
         !self.records.is_empty()
             || known.told != Some((self.high_watermark, self.log_start))
@@ -116,7 +117,7 @@ impl Read {
             || self.preferred.is_some()
     }
 
-    /// Nothing but an error.
+    /// Creates an error result.
     pub(super) fn failed(error: ErrorCode) -> Self {
         Self { error: Some(error), ..Self::default() }
     }
@@ -129,9 +130,9 @@ pub(super) struct Partition {
     /// Number of the directory that holds its log.
     pub(super) dir: u8,
     pub(super) leader: Option<BrokerId>,
-    /// The broker whose fetcher thread has it.
+    /// The broker that this replica is fetching from.
     pub(super) following: Option<BrokerId>,
-    /// -1 until the controller has told.
+    /// -1 until the controller assigns a role.
     pub(super) leader_epoch: i32,
     pub(super) partition_epoch: i32,
     pub(super) controller_epoch: i32,
@@ -145,7 +146,7 @@ pub(super) struct Partition {
 }
 
 impl Partition {
-    /// A replica with this log in this directory, whose role nobody has told yet.
+    /// Creates a replica without a role.
     pub(super) fn new(id: TopicPartition, dir: u8, log: Log) -> Self {
         Self {
             id,
@@ -164,7 +165,7 @@ impl Partition {
         }
     }
 
-    /// Whether it believes that it leads.
+    /// Returns whether this replica considers itself the leader.
     pub(super) fn is_leader(&self) -> bool {
         self.epoch_start.is_some()
     }
@@ -180,23 +181,25 @@ impl Partition {
         if shared.defects.has(Defect::NoMinIsr) { 1 } else { self.configured_min_isr(shared) }
     }
 
-    /// Its role.
+    /// Returns the replica's role.
     pub(super) fn role(&self) -> ReplicaRole {
         if self.is_leader() { ReplicaRole::Leader } else { ReplicaRole::Follower }
     }
 
-    /// Compares the epoch that an asker believes in (KIP-320), then demands leadership (`getLocalLog`).
+    /// Validates the request's leader epoch (KIP-320), then checks that this replica is the leader (`getLocalLog`).
     ///
     /// # Errors
+    ///
     /// `FencedLeaderEpoch`, `UnknownLeaderEpoch`, `NotLeaderOrFollower`.
     pub(super) fn check_leader(&self, current_leader_epoch: Option<i32>) -> Result<(), ErrorCode> {
         self.check_epoch(current_leader_epoch)?;
         if self.is_leader() { Ok(()) } else { Err(ErrorCode::NotLeaderOrFollower) }
     }
 
-    /// Compares the epoch that an asker believes in (`checkCurrentLeaderEpoch`, KIP-320).
+    /// Validates the request's leader epoch (`checkCurrentLeaderEpoch`, KIP-320).
     ///
     /// # Errors
+    ///
     /// `FencedLeaderEpoch`, `UnknownLeaderEpoch`.
     pub(super) fn check_epoch(&self, current_leader_epoch: Option<i32>) -> Result<(), ErrorCode> {
         match current_leader_epoch {
@@ -206,8 +209,8 @@ impl Partition {
         }
     }
 
-    /// Reads for a follower up to LEO, and as leader only; for a consumer below the high watermark, as any replica (KIP-392,
-    /// `Partition.fetchRecords`).
+    /// Reads records (`Partition.fetchRecords`). Followers read up to the LEO, from the leader only; consumers read up
+    /// to the high watermark, from any replica (KIP-392).
     pub(super) fn read(
         &self,
         fetch: &FetchPartition,
@@ -227,7 +230,7 @@ impl Partition {
         }
         let offset = fetch.fetch_offset;
         let (high_watermark, log_start) = (self.log.high_watermark(), self.log.log_start());
-        // `fetchOffsetSnapshot` looks the high watermark's place up, which fails for everybody if it is not in the log
+        // `fetchOffsetSnapshot` resolves the high watermark's position, so every fetch fails if it is outside the log
         // (KAFKA-9491).
         if high_watermark < log_start {
             return Read::failed(ErrorCode::OffsetOutOfRange);
@@ -254,7 +257,7 @@ impl Partition {
         Read { error: None, high_watermark, log_start, diverging, preferred: None, records }
     }
 
-    /// Whether the fetcher needs to hear nothing more until something changes, and the leader nothing of it.
+    /// Returns whether fetcher and leader have nothing to exchange until the partition changes.
     pub(super) fn is_quiet_for(&self, known: &SessionPartition, replica: Option<BrokerId>) -> bool {
         let end = if replica.is_some() { self.log.log_end() } else { self.log.high_watermark() };
         known.told == Some((self.log.high_watermark(), self.log.log_start()))
@@ -270,7 +273,7 @@ impl Partition {
         }
     }
 
-    /// The session does not fetch this partition any more.
+    /// Unregisters a session that no longer fetches this partition.
     pub(super) fn unwatch(&mut self, session: u32, sessions: &FetchSessions) {
         self.watchers.retain(|watcher| watcher.session != session);
         for remote in &mut self.remotes {
@@ -280,7 +283,7 @@ impl Partition {
         }
     }
 
-    /// Tells every session that there may be news. To be called before the log's end moves.
+    /// Marks this partition as dirty in every session. Must be called before the log end moves.
     pub(super) fn announce(&mut self, sessions: &mut FetchSessions, wake: Wake) {
         for remote in &mut self.remotes {
             remote.settle(sessions, self.log.log_end());

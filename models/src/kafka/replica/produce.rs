@@ -15,8 +15,8 @@ use crate::time::Instant;
 use crate::world::Ctx;
 
 impl ReplicaManager {
-    /// Appends and answers: at once for `acks=1`, once the high watermark is there for `acks=all`, never for `acks=0`, where
-    /// an error closes the connection.
+    /// Handles a produce request. Responds immediately for `acks=1`, and once the high watermark reaches the records
+    /// for `acks=all`. With `acks=0` there is no response, and an error closes the connection.
     pub fn produce(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, origin: Origin, request: ProduceRequest) {
         let deadline = ctx.now + request.timeout;
         self.append_and_answer(ctx, cache, Asker::Client(origin), request.acks, deadline, &request.batches);
@@ -35,7 +35,7 @@ impl ReplicaManager {
         let mut slots = Vec::with_capacity(batches.len());
         let mut flushes = Vec::new();
         for (id, batch) in batches {
-            // `KafkaApis.handleProduceRequest` asks the metadata cache before the replica.
+            // `KafkaApis.handleProduceRequest` checks the metadata cache before the replica.
             let (slot, flush) = if matches!(asker, Asker::Client(_)) && !cache.contains(*id) {
                 (refused(*id, batch, ErrorCode::UnknownTopicOrPartition), None)
             } else {
@@ -65,7 +65,7 @@ impl ReplicaManager {
         self.complete_woken_fetches(ctx, cache);
     }
 
-    /// One partition of it; the second part names it if its log is to be flushed before the answer.
+    /// Appends one partition's batch. Also returns the partition if its log must be flushed before responding.
     fn produce_one(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -103,7 +103,7 @@ impl ReplicaManager {
     }
 }
 
-/// What becomes of a batch that is not appended.
+/// Returns the result for a rejected batch.
 fn refused(partition: TopicPartition, batch: &RecordBatch, error: ErrorCode) -> ProduceSlot {
     let result = ProduceResult { partition, error, base_offset: None, current_leader: None };
     ProduceSlot { result, records: batch.values.len() as u32, waiting: false }

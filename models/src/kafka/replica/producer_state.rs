@@ -1,4 +1,4 @@
-//! `ProducerStateManager`: what a log knows of idempotent producers (KIP-98). A function of the log's content.
+//! `ProducerStateManager`: the state of idempotent producers (KIP-98), derived from the log's content.
 
 use std::collections::VecDeque;
 
@@ -28,13 +28,13 @@ struct ProducerEntry {
     last_timestamp: Instant,
 }
 
-/// Every producer that a log knows.
+/// State of all producers of one log.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct ProducerStates {
     producers: SortedMap<ProducerId, ProducerEntry>,
 }
 
-/// What a leader makes of a batch.
+/// Result of the leader's sequence check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SequenceCheck {
     /// Append it.
@@ -44,13 +44,15 @@ pub(super) enum SequenceCheck {
 }
 
 impl ProducerStates {
-    /// Checks a batch that a producer sent: first whether it is a duplicate, then epoch and sequence
-    /// (`analyzeAndValidateProducerState`). A producer that was silent for `expiration` is unknown. It may go on at any sequence, since
-    /// its records may have been deleted (KIP-360), but not in a log that is `untouched`: nothing ever stood there (KAFKA-15591).
+    /// Validates a produced batch: duplicates first, then epoch and sequence (`analyzeAndValidateProducerState`). A
+    /// producer idle for `expiration` is unknown. An unknown producer may continue at any sequence, since its records
+    /// may have been deleted (KIP-360), unless the log is `untouched`, meaning that it has never held a record
+    /// (KAFKA-15591).
     ///
     /// # Errors
-    /// `InvalidProducerEpoch` for a lower epoch, `OutOfOrderSequenceNumber` for a gap, and for a new epoch or an untouched log
-    /// that does not begin at 0.
+    ///
+    /// `InvalidProducerEpoch` for a lower epoch. `OutOfOrderSequenceNumber` for a gap, or for a non-zero first sequence
+    /// in a new epoch or an untouched log.
     pub(super) fn check(
         &self,
         batch: &RecordBatch,
@@ -84,7 +86,7 @@ impl ProducerStates {
         }
     }
 
-    /// Takes a batch that is in the log now. Replicas take what the leader took, unchecked (KAFKA-6003).
+    /// Records an appended batch. Followers do not validate what the leader accepted (KAFKA-6003).
     pub(super) fn update(&mut self, batch: &RecordBatch) {
         let Some(mark) = batch.producer else { return };
         let entry = self.producers.get_or_insert_with(mark.id, || ProducerEntry {

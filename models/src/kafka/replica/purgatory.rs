@@ -1,4 +1,4 @@
-//! Requests that wait: produce requests for replicas (`DelayedProduce`), and deadlines with one timer for all.
+//! Delayed produce requests (`DelayedProduce`), and a deadline queue that uses a single timer.
 
 use super::ReplicaTimer;
 use super::coordinator::{CoordinatorEvent, appended};
@@ -11,8 +11,8 @@ use crate::sorted_set::SortedSet;
 use crate::time::Instant;
 use crate::world::{Ctx, Timer};
 
-/// Deadlines of waiting requests. One timer is armed for the earliest; it is not moved when that one completes, so that
-/// requests which complete in time cost no timer.
+/// Deadlines of delayed requests. One timer is set for the earliest deadline and is not moved when that request
+/// completes, so requests that complete in time need no timer of their own.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Deadlines {
     timer: ReplicaTimer,
@@ -21,25 +21,25 @@ pub(super) struct Deadlines {
 }
 
 impl Deadlines {
-    /// No deadline; `timer` is to be routed to [`Deadlines::expired`].
+    /// Creates an empty queue. The caller must route `timer` to [`Deadlines::expired`].
     pub(super) fn new(timer: ReplicaTimer) -> Self {
         Self { timer, queue: SortedSet::default(), armed: None }
     }
 
-    /// Adds one.
+    /// Adds a deadline.
     pub(super) fn insert(&mut self, ctx: &mut Ctx<'_>, at: Instant, key: u64) {
         self.queue.insert((at, key));
         self.arm(ctx);
     }
 
-    /// Takes one out.
+    /// Removes a deadline.
     pub(super) fn remove(&mut self, at: Instant, key: u64) {
         self.queue.remove(&(at, key));
     }
 
-    /// The timer fired: takes out and returns the keys whose time has come, in order.
+    /// Handles the timer: removes and returns the expired keys, in order.
     pub(super) fn expired(&mut self, ctx: &mut Ctx<'_>) -> Vec<u64> {
-        // Of a clock that was slowed down meanwhile it is too early still: the timer is over, the deadline is not.
+        // If the clock has slowed down, the timer can fire before the deadline.
         if let Some((armed, timer)) = self.armed.take()
             && armed > ctx.now
         {
@@ -68,22 +68,23 @@ impl Deadlines {
 /// One partition of a waiting produce request.
 #[derive(Clone, Copy, Debug, Hash)]
 pub(super) struct ProduceSlot {
-    /// What is answered; `RequestTimedOut` while it waits.
+    /// The result to return; `RequestTimedOut` while waiting.
     pub(super) result: ProduceResult,
-    /// How many records.
+    /// Number of records.
     pub(super) records: u32,
     /// Whether it waits for the high watermark.
     pub(super) waiting: bool,
 }
 
-/// Who wants the answer to an append.
+/// Recipient of an append's result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Asker {
     Nobody,
     Client(Origin),
-    /// The broker's own group coordinator, with its number for it.
+    /// The broker's own group coordinator, with its id for the append.
     Coordinator(u64),
-    /// The same since 4.0, which appends with `acks=1` and then waits for the high watermark (`CoordinatorPartitionWriter`).
+    /// The coordinator since 4.0, which appends with `acks=1` and then waits for the high watermark
+    /// (`CoordinatorPartitionWriter`).
     CoordinatorRuntime(u64),
 }
 
@@ -92,22 +93,22 @@ struct DelayedProduce {
     asker: Asker,
     deadline: Instant,
     slots: Vec<ProduceSlot>,
-    /// Slots that wait for replicas, plus flushes that hold the answer.
+    /// Number of waiting slots plus outstanding flushes.
     pending: u32,
 }
 
-/// Produce requests that wait. Partitions keep the watch lists.
+/// Delayed produce requests. The partitions keep the watch lists.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct ProducePurgatory {
     delayed: SortedMap<u64, DelayedProduce>,
     deadlines: Deadlines,
     next: u64,
-    /// Answers to the broker's own coordinator.
+    /// Append results for the broker's own coordinator.
     pub(super) appended: Vec<CoordinatorEvent>,
 }
 
 impl ProducePurgatory {
-    /// Nothing waits.
+    /// Creates an empty purgatory.
     pub(super) fn new() -> Self {
         Self {
             delayed: SortedMap::default(),
@@ -117,12 +118,12 @@ impl ProducePurgatory {
         }
     }
 
-    /// The number that the next request to wait will have.
+    /// Returns the id that the next delayed request will get.
     pub(super) fn next_id(&self) -> u64 {
         self.next
     }
 
-    /// Lets the request wait until `flushes` flushes and all waiting slots are done, at most until `deadline`.
+    /// Delays a request until `flushes` flushes and all waiting slots have completed, or until `deadline`.
     pub(super) fn wait(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -140,12 +141,12 @@ impl ProducePurgatory {
         }
     }
 
-    /// The slot, if it still waits.
+    /// Returns the slot if it is still waiting.
     pub(super) fn slot(&self, id: u64, slot: u32) -> Option<&ProduceSlot> {
         self.delayed.get(id).map(|delayed| &delayed.slots[slot as usize]).filter(|slot| slot.waiting)
     }
 
-    /// A slot's waiting is over.
+    /// Completes a slot with `error`.
     pub(super) fn resolve(&mut self, ctx: &mut Ctx<'_>, answers: &mut Answers, id: u64, slot: u32, error: ErrorCode) {
         let Some(delayed) = self.delayed.get_mut(id) else { return };
         let slot = &mut delayed.slots[slot as usize];
@@ -156,7 +157,7 @@ impl ProducePurgatory {
         }
     }
 
-    /// Something that the request waited for is done: a slot, or a flush.
+    /// Records a completed slot or flush, and responds after the last one.
     pub(super) fn done(&mut self, ctx: &mut Ctx<'_>, answers: &mut Answers, id: u64) {
         let Some(delayed) = self.delayed.get_mut(id) else { return };
         delayed.pending -= 1;
@@ -165,7 +166,7 @@ impl ProducePurgatory {
         }
     }
 
-    /// The timer fired: requests whose time is over are answered as they are (`DelayedProduce.onExpiration`).
+    /// Responds to expired requests with their current results (`DelayedProduce.onExpiration`).
     pub(super) fn on_timer(&mut self, ctx: &mut Ctx<'_>, answers: &mut Answers) {
         for id in self.deadlines.expired(ctx) {
             self.answer(ctx, answers, id);
@@ -190,7 +191,7 @@ impl ProducePurgatory {
         self.tell(ctx, answers, delayed.asker, &delayed.slots);
     }
 
-    /// Answers.
+    /// Sends the results to the requester.
     pub(super) fn tell(&mut self, ctx: &mut Ctx<'_>, answers: &mut Answers, asker: Asker, slots: &[ProduceSlot]) {
         match asker {
             Asker::Nobody => {}

@@ -1,29 +1,30 @@
-//! `Replica`: what a leader knows of a follower.
+//! `Replica`: the leader's view of a follower.
 
 use super::session::FetchSessions;
 use crate::id::BrokerId;
 use crate::kafka::metadata_cache::MetadataCache;
 use crate::time::{Instant, Span};
 
-/// A follower as its leader knows it. `None` stands for -1 (offset) and 0 (times).
+/// State of one follower. `None` represents Kafka's -1 for offsets and 0 for times.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct RemoteReplica {
     pub(super) id: BrokerId,
     /// The broker epoch of its last fetch, in KRaft mode.
     pub(super) broker_epoch: Option<i64>,
-    /// Its LEO: the offset that it fetched last.
+    /// Its LEO, which is its last fetch offset.
     pub(super) log_end: Option<u64>,
-    /// Its first offset.
+    /// Its log start offset.
     pub(super) log_start: u64,
     last_fetch_leader_log_end: u64,
     last_fetch: Option<Instant>,
     last_caught_up: Option<Instant>,
-    /// Set while the partition is quiet in this session: each fetch of the session is one at the log's end.
+    /// The session in which the partition is quiet, if any. Each fetch of that session counts as a fetch at the log
+    /// end.
     pub(super) quiet_in: Option<u32>,
 }
 
 impl RemoteReplica {
-    /// A follower of which nothing is known.
+    /// Creates a follower with unknown state.
     pub(super) fn new(id: BrokerId) -> Self {
         Self {
             id,
@@ -37,8 +38,8 @@ impl RemoteReplica {
         }
     }
 
-    /// A new leader epoch began at `epoch_start` (`Replica.resetReplicaState`): its members count as caught up now. What a
-    /// leader knew of positions stays only if it led before too.
+    /// Resets the state for a leader epoch beginning at `epoch_start` (`Replica.resetReplicaState`). ISR members count
+    /// as caught up. Fetch positions are kept only if this broker was already the leader.
     pub(super) fn reset(&mut self, now: Instant, epoch_start: u64, new_leadership: bool, in_sync: bool) {
         self.quiet_in = None;
         self.last_caught_up = in_sync.then_some(now);
@@ -53,7 +54,7 @@ impl RemoteReplica {
         }
     }
 
-    /// Takes over what the session remembered for a quiet partition, whose end is `log_end`.
+    /// Ends the quiet state by copying the session's last fetch time, as a fetch at `log_end`.
     pub(super) fn settle(&mut self, sessions: &FetchSessions, log_end: u64) {
         let Some(session) = self.quiet_in.take().and_then(|id| sessions.get(id)) else { return };
         self.last_fetch = Some(session.last_fetch);
@@ -61,12 +62,12 @@ impl RemoteReplica {
         self.last_caught_up = self.last_caught_up.max(self.last_fetch);
     }
 
-    /// It fetched from `offset` (`Replica.updateFetchState`).
+    /// Records a fetch from `offset` (`Replica.updateFetchState`).
     pub(super) fn on_fetch(&mut self, now: Instant, offset: u64, leader_log_end: u64) {
         if offset >= leader_log_end {
             self.last_caught_up = self.last_caught_up.max(Some(now));
         } else if offset >= self.last_fetch_leader_log_end {
-            // It has by now what the leader had when it fetched last.
+            // The follower has reached the leader's log end as of its previous fetch.
             self.last_caught_up = self.last_caught_up.max(self.last_fetch);
         }
         self.log_end = Some(offset);
@@ -74,7 +75,7 @@ impl RemoteReplica {
         self.last_fetch = Some(now);
     }
 
-    /// Whether it holds all, or did so within `lag` (`ReplicaState.isCaughtUp`).
+    /// Returns whether the follower is at the leader's log end, or was within `lag` (`ReplicaState.isCaughtUp`).
     pub(super) fn is_caught_up(&self, now: Instant, lag: Span, leader_log_end: u64, sessions: &FetchSessions) -> bool {
         if self.log_end == Some(leader_log_end) {
             return true;
@@ -88,7 +89,7 @@ impl RemoteReplica {
         cache.may_join_isr(self.id) && self.broker_epoch == cache.broker_epoch(self.id)
     }
 
-    /// When it last held all (`lastCaughtUpTimeMs`).
+    /// Returns when the follower was last caught up (`lastCaughtUpTimeMs`).
     pub(super) fn caught_up_at(&self, sessions: &FetchSessions) -> Option<Instant> {
         let quiet = self.quiet_in.and_then(|id| sessions.get(id)).map(|session| session.last_fetch);
         self.last_caught_up.max(quiet)

@@ -1,5 +1,5 @@
-//! Deletion of old segments (`LogManager.cleanupLogs`). Every replica deletes by itself, up to its own high watermark; a
-//! follower also goes where its leader's log begins.
+//! Deletion of old segments (`LogManager.cleanupLogs`). Each replica deletes independently, up to its own high
+//! watermark. A follower also adopts its leader's log start offset.
 
 use super::partition::{Partition, Shared, Wake};
 use super::segments::Retention;
@@ -9,10 +9,10 @@ use crate::time::Span;
 use crate::world::Ctx;
 
 impl ReplicaManager {
-    /// `kafka-log-retention`. The files go at once, not after `file.delete.delay.ms`.
+    /// `kafka-log-retention`. Files are deleted immediately, not after `file.delete.delay.ms`.
     pub(super) fn delete_old_segments(&mut self, ctx: &mut Ctx<'_>) {
         let retention = Retention::of(&self.shared.config);
-        // The brokers' own topics are compacted.
+        // Internal topics are compacted.
         for partition in self.partitions.values_mut().filter(|partition| !partition.id.topic.is_internal()) {
             if partition.delete_old_segments(ctx, &mut self.shared, retention) {
                 self.fetchers.iter_mut().for_each(|(_, fetcher)| fetcher.touch(partition.id));
@@ -33,7 +33,7 @@ impl Partition {
         self.log.log_start() > before
     }
 
-    /// Reports that the log begins later than `before`, if it does; fetchers hear of it with their next answer.
+    /// Reports the log start offset if it has advanced past `before`. Fetchers see it in their next response.
     pub(super) fn note_log_start(&mut self, ctx: &mut Ctx<'_>, shared: &mut Shared, before: u64) {
         let log_start = self.log.log_start();
         if log_start > before {

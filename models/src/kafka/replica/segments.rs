@@ -1,4 +1,4 @@
-//! The segments of a log (`LogSegments`): when a new one is rolled, and which ones retention may delete.
+//! The segments of a log (`LogSegments`): rolling and retention.
 
 use crate::kafka::config::BrokerConfig;
 use crate::kafka::protocol::RecordBatch;
@@ -15,11 +15,11 @@ struct Segment {
     bytes: u64,
     /// Timestamp of the first batch (`rollingBasedTimestamp`).
     first_timestamp: Instant,
-    /// The largest timestamp of a batch: what retention by time looks at.
+    /// The largest batch timestamp, used by time-based retention.
     largest_timestamp: Instant,
 }
 
-/// When a segment is full.
+/// Limits at which a segment rolls.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct SegmentLimits {
     /// `log.segment.bytes`.
@@ -29,24 +29,25 @@ pub(super) struct SegmentLimits {
 }
 
 impl SegmentLimits {
-    /// As the options say.
+    /// Reads the limits from the configuration.
     pub(super) fn of(config: &BrokerConfig) -> Self {
         let hours = u64::from(config.log_roll_hours) * MS_PER_HOUR;
         Self { bytes: config.log_segment_bytes.into(), age_ms: config.log_roll_ms.unwrap_or(hours) }
     }
 }
 
-/// How much of a log is kept (`log.cleanup.policy=delete`). `None` is "all".
+/// Retention limits (`log.cleanup.policy=delete`). `None` means unlimited.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Retention {
-    /// `log.retention.ms`, or the coarser options.
+    /// `log.retention.ms`, or else `log.retention.minutes` or `log.retention.hours`.
     pub(super) age: Option<Span>,
     /// `log.retention.bytes`.
     pub(super) bytes: Option<u64>,
 }
 
 impl Retention {
-    /// As the options say; a negative value is "no limit" (`KafkaConfig.getLogRetentionTimeMillis`).
+    /// Reads the limits from the configuration; a negative value means unlimited
+    /// (`KafkaConfig.getLogRetentionTimeMillis`).
     pub(super) fn of(config: &BrokerConfig) -> Self {
         let minutes = config.log_retention_minutes.map(|minutes| minutes.saturating_mul(MS_PER_MINUTE));
         let hours = config.log_retention_hours.saturating_mul(MS_PER_HOUR as i64);
@@ -63,8 +64,8 @@ impl Retention {
 pub(super) struct Segments(Vec<Segment>);
 
 impl Segments {
-    /// Counts a batch that begins at LEO. Returns true if it begins a new segment behind others: what lies below is to be
-    /// flushed.
+    /// Accounts for a batch that begins at the LEO. Returns true if it rolled a segment, so that the earlier ones must
+    /// be flushed.
     pub(super) fn append(&mut self, batch: &RecordBatch, limits: SegmentLimits) -> bool {
         let rolled = self.0.last().is_none_or(|active| active.is_full(batch, limits));
         if rolled {
@@ -82,23 +83,23 @@ impl Segments {
         rolled && self.0.len() > 1
     }
 
-    /// Bytes of all.
+    /// Returns the total size in bytes.
     pub(super) fn bytes(&self) -> u64 {
         self.0.iter().map(|segment| segment.bytes).sum()
     }
 
-    /// Bytes of the last one.
+    /// Returns the size of the active segment in bytes.
     pub(super) fn active_bytes(&self) -> u64 {
         self.0.last().map_or(0, |active| active.bytes)
     }
 
-    /// Bytes of the segments that recovery reads: from the one that holds `recovery_point` on.
+    /// Returns the bytes that recovery reads, starting with the segment that contains `recovery_point`.
     pub(super) fn bytes_from(&self, recovery_point: u64) -> u64 {
         let after = self.0.partition_point(|segment| segment.base_offset <= recovery_point);
         self.0[after.saturating_sub(1)..].iter().map(|segment| segment.bytes).sum()
     }
 
-    /// Takes `bytes` off the end.
+    /// Removes `bytes` from the end.
     pub(super) fn cut(&mut self, bytes: u64) {
         let mut left = bytes;
         while let Some(last) = self.0.last_mut() {
@@ -111,9 +112,9 @@ impl Segments {
         }
     }
 
-    /// Where the log is to begin (`UnifiedLog.deleteOldSegments`): behind the oldest segments that lie below `log_start`,
-    /// are older than retention allows or more than it allows, and lie below the high watermark. `log_end` bounds the last
-    /// segment. `None` if nothing is to go.
+    /// Returns the first offset to retain (`UnifiedLog.deleteOldSegments`), or `None` if nothing is deleted. The oldest
+    /// segments are deleted while they are below the high watermark and either below `log_start` or past the time or
+    /// size limit. `log_end` bounds the last segment.
     pub(super) fn retained_from(
         &self,
         retention: Retention,

@@ -1,4 +1,5 @@
-//! Which replica a consumer is to read from (`ReplicaSelector`, `ReplicaManager.findPreferredReadReplica`, KIP-392).
+//! Selection of a consumer's preferred read replica (`ReplicaSelector`, `ReplicaManager.findPreferredReadReplica`,
+//! KIP-392).
 
 use super::partition::{Partition, Read, Shared};
 use crate::id::BrokerId;
@@ -6,8 +7,9 @@ use crate::kafka::config::{ReplicaSelector, Text};
 use crate::kafka::protocol::FetchPartition;
 
 impl Partition {
-    /// `RackAwareReplicaSelector.select`: a member of the ISR in the reader's rack that holds the offset; of several the one
-    /// that is farthest, was caught up last, has the largest id. `None` is the leader.
+    /// Returns an ISR member in the consumer's rack that has the offset, or `None` for the leader
+    /// (`RackAwareReplicaSelector.select`). Prefers the highest LEO, then the latest caught-up time, then the highest
+    /// id.
     pub(super) fn preferred_replica(&self, shared: &Shared, rack: &Text, offset: u64) -> Option<BrokerId> {
         if !self.is_leader() || shared.config.replica_selector_class != Some(ReplicaSelector::RackAware) {
             return None;
@@ -26,7 +28,7 @@ impl Partition {
         best.map(|remote| remote.id)
     }
 
-    /// The answer to a reader that is sent elsewhere: no records.
+    /// Returns a result without records that redirects the consumer to `preferred`.
     pub(super) fn redirect(&self, fetch: &FetchPartition, preferred: BrokerId) -> Read {
         match self.check_epoch(fetch.current_leader_epoch) {
             Err(error) => Read::failed(error),

@@ -1,9 +1,10 @@
-//! Incremental fetch sessions on the leader's side (KIP-227), and the fetches that wait in them (`DelayedFetch`).
+//! The leader's side of incremental fetch sessions (KIP-227), and their delayed fetches (`DelayedFetch`).
 //!
-//! A session remembers which of its partitions may have news, so that a fetch costs what changed and not what is followed.
-//! All others are *quiet*: the fetcher stands at their end, knows their high watermark, and, if it is a follower, is in the
-//! ISR. For a quiet partition each fetch of the session is a fetch at the log's end; [`Session::last_fetch`] says when
-//! that was last, and [`super::remote::RemoteReplica`] takes it over before the partition changes.
+//! A session tracks which partitions may have changed (are *dirty*), so the cost of a fetch depends on the changes and
+//! not on the number of partitions. All other partitions are *quiet*: the fetcher is at their end, knows their high
+//! watermark and, if it is a follower, is in the ISR. For a quiet partition, each fetch of the session counts as a
+//! fetch at the log end. [`Session::last_fetch`] holds the time of the latest one, and [`super::remote::RemoteReplica`]
+//! copies it before the partition changes.
 
 use super::ReplicaTimer;
 use super::purgatory::Deadlines;
@@ -19,24 +20,24 @@ use crate::world::Ctx;
 /// One partition of a session.
 #[derive(Clone, Copy, Debug, Hash)]
 pub(super) struct SessionPartition {
-    /// The position, as last told.
+    /// The fetcher's last requested position.
     pub(super) fetch: FetchPartition,
-    /// High watermark and log start that the fetcher was last told; `None` until then.
+    /// High watermark and log start offset last sent to the fetcher, if any.
     pub(super) told: Option<(u64, u64)>,
 }
 
-/// A fetch that waits for data.
+/// A delayed fetch.
 #[derive(Clone, Copy, Debug, Hash)]
 pub(super) struct WaitingFetch {
-    /// Whom to answer.
+    /// Destination of the response.
     pub(super) origin: Origin,
-    /// When at the latest.
+    /// End of the maximum wait.
     pub(super) deadline: Instant,
-    /// How much to wait for.
+    /// Minimum response size to wait for.
     pub(super) min_bytes: u64,
 }
 
-/// A session.
+/// An incremental fetch session.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Session {
     conn: ConnId,
@@ -45,30 +46,31 @@ pub(super) struct Session {
     /// The follower's broker epoch, in KRaft mode. A session does not outlive the process that opened it.
     pub(super) replica_epoch: Option<i64>,
     next_epoch: u32,
-    /// Everything that is fetched.
+    /// All partitions in the session.
     pub(super) partitions: ByPartition<SessionPartition>,
-    /// Partitions that may have news.
+    /// Partitions that may have changed.
     news: SortedSet<TopicPartition>,
-    /// The partition after which the next answer begins, so that large answers serve all in turn.
+    /// The partition after which the next response starts, so that size-limited responses serve all partitions in turn.
     pub(super) cursor: Option<TopicPartition>,
-    /// When the last fetch arrived.
+    /// Arrival time of the last fetch.
     pub(super) last_fetch: Instant,
-    /// Most bytes of an answer.
+    /// Maximum response size in bytes.
     pub(super) max_bytes: u64,
-    /// Where a consumer stands.
+    /// The consumer's rack.
     pub(super) rack: Option<Text>,
-    /// The fetch that waits.
+    /// The delayed fetch, if any.
     pub(super) waiting: Option<WaitingFetch>,
     woken: bool,
 }
 
 impl Session {
-    /// Of the partitions that may have news, the first one to be served.
+    /// Returns the first dirty partition to serve.
     pub(super) fn first_news(&self) -> Option<TopicPartition> {
         self.cursor.and_then(|cursor| self.news.after(cursor)).or_else(|| self.news.first())
     }
 
-    /// The one to be served after `served`; `None` once it is the cursor's turn again. `near` is 0 at first, and then left to this function.
+    /// Returns the dirty partition after `served`, or `None` on wrapping around to the cursor. `near` is a search hint
+    /// that the caller initialises to 0.
     pub(super) fn next_news(&self, served: TopicPartition, near: &mut usize) -> Option<TopicPartition> {
         let next = self.news.after_near(served, near);
         match self.cursor {
@@ -78,7 +80,7 @@ impl Session {
         }
     }
 
-    /// The partition became quiet.
+    /// Marks a partition as quiet.
     pub(super) fn hush(&mut self, partition: TopicPartition) {
         self.news.remove(&partition);
     }
@@ -87,7 +89,7 @@ impl Session {
 /// `FetchSessionCache`, without its limit: a session lives as long as its connection.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct FetchSessions {
-    /// By id; there is none with id 0. Nearly every event of a broker looks at one or two.
+    /// Sessions by id; id 0 is unused. Nearly every broker event looks up one or two.
     sessions: Vec<Option<Box<Session>>>,
     by_conn: ByConn<u32>,
     deadlines: Deadlines,
@@ -95,7 +97,7 @@ pub(super) struct FetchSessions {
 }
 
 impl FetchSessions {
-    /// None.
+    /// Creates an empty cache.
     pub(super) fn new() -> Self {
         Self {
             sessions: vec![None],
@@ -105,17 +107,17 @@ impl FetchSessions {
         }
     }
 
-    /// The session of a connection.
+    /// Returns the session of a connection.
     pub(super) fn of_conn(&self, conn: ConnId) -> Option<u32> {
         self.by_conn.get(conn).copied()
     }
 
-    /// A session.
+    /// Returns a session.
     pub(super) fn get(&self, id: u32) -> Option<&Session> {
         self.sessions.get(id as usize)?.as_deref()
     }
 
-    /// A session.
+    /// Returns a session mutably.
     pub(super) fn get_mut(&mut self, id: u32) -> Option<&mut Session> {
         self.sessions.get_mut(id as usize)?.as_deref_mut()
     }
@@ -145,9 +147,10 @@ impl FetchSessions {
         id
     }
 
-    /// Takes the next fetch of a session: new positions. Forgotten partitions are left to the caller.
+    /// Applies the positions of an incremental fetch. The caller handles forgotten partitions.
     ///
     /// # Errors
+    ///
     /// The session is unknown, or the epoch is not the next one.
     pub(super) fn resume(&mut self, request: &FetchRequest) -> Result<u32, ErrorCode> {
         let id = request.session.id;
@@ -165,7 +168,7 @@ impl FetchSessions {
         Ok(id)
     }
 
-    /// Takes a session out.
+    /// Removes and returns a session.
     pub(super) fn close(&mut self, id: u32) -> Option<Session> {
         let session = *self.sessions.get_mut(id as usize)?.take()?;
         self.by_conn.remove(session.conn);
@@ -175,7 +178,7 @@ impl FetchSessions {
         Some(session)
     }
 
-    /// Notes that a partition may have news for a session, and wakes the fetch that waits in it if `wake`.
+    /// Marks a partition as dirty in a session and, if `wake`, wakes the session's delayed fetch.
     pub(super) fn note(&mut self, id: u32, partition: TopicPartition, wake: bool) {
         let Some(session) = self.sessions.get_mut(id as usize).and_then(Option::as_mut) else { return };
         session.news.insert(partition);
@@ -185,7 +188,7 @@ impl FetchSessions {
         }
     }
 
-    /// The next session whose waiting fetch was woken.
+    /// Returns the next session whose delayed fetch was woken.
     pub(super) fn pop_woken(&mut self) -> Option<u32> {
         let id = self.woken.pop()?;
         if let Some(session) = self.get_mut(id) {
@@ -194,7 +197,7 @@ impl FetchSessions {
         Some(id)
     }
 
-    /// Lets a fetch wait.
+    /// Delays a fetch.
     pub(super) fn wait(&mut self, ctx: &mut Ctx<'_>, id: u32, waiting: WaitingFetch) {
         if let Some(session) = self.sessions.get_mut(id as usize).and_then(Option::as_mut) {
             if let Some(given_up) = session.waiting.replace(waiting) {
@@ -204,14 +207,14 @@ impl FetchSessions {
         }
     }
 
-    /// Takes the waiting fetch of a session out, to answer it.
+    /// Removes and returns a session's delayed fetch.
     pub(super) fn take_waiting(&mut self, id: u32) -> Option<WaitingFetch> {
         let waiting = self.get_mut(id)?.waiting.take()?;
         self.deadlines.remove(waiting.deadline, id.into());
         Some(waiting)
     }
 
-    /// The timer fired: the sessions whose waiting fetch has waited long enough.
+    /// Handles the timer: returns the sessions whose delayed fetch has timed out.
     pub(super) fn expired(&mut self, ctx: &mut Ctx<'_>) -> Vec<u32> {
         self.deadlines.expired(ctx).into_iter().map(|id| id as u32).collect()
     }

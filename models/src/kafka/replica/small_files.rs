@@ -1,57 +1,57 @@
-//! The files beside a log's records: two indexes and a snapshot of its producers. They are small, so that they matter by the blocks
-//! that they take, and only where a disk is full.
+//! A log's auxiliary files: two indexes and a producer snapshot. They are small, so they matter only for the blocks
+//! that they occupy on a full disk.
 
-/// What the first write into a page of a mapped file needs room for, however small the blocks are (`ext4_page_mkwrite`).
+/// Space needed by the first write to a page of a mapped file, whatever the block size (`ext4_page_mkwrite`).
 const PAGE: u64 = 4_096;
 /// Bytes of an entry of `OffsetIndex` and of `TimeIndex`.
 const ENTRY_BYTES: [u64; 2] = [8, 12];
-/// `log.index.interval.bytes`: both indexes get an entry for so many bytes of records.
+/// `log.index.interval.bytes`: bytes of records per entry in each index.
 const INTERVAL: u64 = 4_096;
 
-/// What a log without records takes: its directory, and all that its indexes may give back later.
+/// Returns the disk space of an empty log: its directory, plus the space that trimming its indexes can free later.
 pub(super) fn new_log_bytes(block: u64) -> u64 {
     block + ENTRY_BYTES.len() as u64 * PAGE.saturating_sub(block)
 }
 
-/// See the module.
+/// Disk space accounting for one log's indexes and producer snapshot.
 #[derive(Clone, Copy, Debug, Default, Hash)]
 pub(super) struct SmallFiles {
-    /// What the snapshot of producers takes; 0 where there is none.
+    /// Size of the producer snapshot; 0 if there is none.
     snapshot: u64,
-    /// What the ends of the index files have given back: the next entry needs whole pages again.
+    /// Bytes freed by trimming the indexes. The next entry needs whole pages again.
     trimmed: u64,
-    /// Bytes of the segment then.
+    /// Size of the segment when the indexes were trimmed.
     trimmed_at: u64,
 }
 
 impl SmallFiles {
-    /// What a snapshot needs: a block, where none is to be replaced.
+    /// Returns the space that a snapshot needs: one block, unless it replaces an existing snapshot.
     pub(super) fn snapshot_room(self, block: u64) -> u64 {
         if self.snapshot == 0 { block } else { 0 }
     }
 
-    /// A snapshot was written that needed this `room`.
+    /// Records a snapshot that used `room` additional bytes.
     pub(super) fn snapshot_taken(&mut self, room: u64) {
         self.snapshot += room;
     }
 
-    /// What the indexes need for all entries of a segment that they are to be rebuilt for.
+    /// Returns the space needed to rebuild a segment's indexes.
     pub(super) fn index_room(self) -> u64 {
         self.trimmed
     }
 
-    /// What they need for an append behind `segment` bytes: nothing up to the next entry.
+    /// Returns the index space needed to append to a segment of `segment` bytes; 0 until the next entry is due.
     pub(super) fn index_room_at(self, segment: u64) -> u64 {
         if self.trimmed > 0 && segment > self.trimmed_at + INTERVAL { self.trimmed } else { 0 }
     }
 
-    /// The indexes have their pages.
+    /// Records that the indexes occupy whole pages again.
     pub(super) fn index_written(&mut self) {
         self.trimmed = 0;
     }
 
-    /// `AbstractIndex.trimToValidSize`: the files end with their last entry. Returns the bytes given back, which are none where
-    /// blocks are as large as pages.
+    /// Trims the index files to their last entry (`AbstractIndex.trimToValidSize`). Returns the bytes freed, which is 0
+    /// if blocks are as large as pages.
     pub(super) fn trim_indexes(&mut self, segment: u64, block: u64) -> u64 {
         let entries = segment / INTERVAL;
         let spare = |entry: u64| {
@@ -64,14 +64,14 @@ impl SmallFiles {
         freed
     }
 
-    /// The snapshot is deleted. Returns what it took.
+    /// Deletes the snapshot and returns its size.
     pub(super) fn delete_snapshot(&mut self) -> u64 {
         std::mem::take(&mut self.snapshot)
     }
 }
 
 #[test]
-fn indexes_give_back_what_blocks_are_smaller_than_pages() {
+fn trimming_indexes_frees_space_if_blocks_are_smaller_than_pages() {
     let check = |segment: u64, block: u64, expected: u64| {
         let mut files = SmallFiles::default();
         assert_eq!(files.trim_indexes(segment, block), expected, "{segment} bytes in blocks of {block}");

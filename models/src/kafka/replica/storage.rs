@@ -1,5 +1,5 @@
-//! What is on its way to the disk, and the two checkpoint files. Appends go to the page cache; only what is named here is
-//! ever fsynced.
+//! Disk requests in flight, and the two checkpoint files. Appends go to the page cache; only the requests in this
+//! module fsync.
 
 use std::sync::Arc;
 
@@ -16,27 +16,28 @@ use crate::sorted_map::SortedMap;
 use crate::time::Span;
 use crate::world::{Ctx, Timer};
 
-/// Bytes of a line of a checkpoint file, roughly.
+/// Approximate size of one line of a checkpoint file.
 const CHECKPOINT_ENTRY_BYTES: u64 = 20;
 
 /// `LogManager.InitialTaskDelayMs`: background tasks begin this long after the start.
 const INITIAL_TASK_DELAY: Span = Span::from_secs(30);
 
-/// A checkpoint file: an offset per partition, sorted by partition. Written to the side, fsynced, renamed.
+/// A checkpoint file: one offset per partition, sorted by partition. It is written to a temporary file, fsynced and
+/// renamed.
 pub(super) type Checkpoint = Arc<[(TopicPartition, u64)]>;
 
-/// Who waits for a flush of a log.
+/// The operation that waits for a log flush.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum FlushWaiter {
-    /// Nobody: rolled segments and timed flushes.
+    /// No waiter: rolled segments and timed flushes.
     None,
-    /// The answer to a produce request.
+    /// A produce response.
     Produce(u64),
     /// A fetcher thread: source and number.
     Fetcher(BrokerId, u16),
 }
 
-/// What a request to the disk is for.
+/// Purpose of a disk request.
 #[derive(Clone, Debug, Hash)]
 pub(super) enum Flush {
     Log {
@@ -47,15 +48,15 @@ pub(super) enum Flush {
     },
     HighWatermarks(Checkpoint),
     RecoveryPoints(Checkpoint),
-    /// What recovery reads of a directory.
+    /// The read that recovers a directory.
     Recovery(u8),
-    /// A log is read for the group coordinator.
+    /// A log read for the group coordinator.
     Load(u64),
-    /// Everything, before a clean end.
+    /// The final flush of a clean shutdown.
     Shutdown,
 }
 
-/// Requests to the disk that are under way, and what the checkpoint files hold.
+/// Disk requests in flight, and the contents of the checkpoint files.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Storage {
     next: u64,
@@ -66,7 +67,7 @@ pub(super) struct Storage {
 }
 
 impl Storage {
-    /// Nothing on disk, in this many directories.
+    /// Creates empty storage with `dirs` log directories.
     pub(super) fn new(dirs: usize) -> Self {
         let none: Checkpoint = Arc::new([]);
         Self {
@@ -91,20 +92,21 @@ impl Storage {
         ctx.read(token, bytes);
     }
 
-    /// Everything under way is forgotten; what the files hold stays.
+    /// Drops the requests in flight and keeps the file contents.
     fn crash(&mut self) {
         self.under_way.clear();
         self.dirs.crash();
     }
 
-    /// Takes note of a request.
+    /// Registers a disk request and returns its token.
     pub(super) fn begin(&mut self, what: Flush) -> DiskToken {
         self.next += 1;
         self.under_way.insert(self.next, what);
         DiskToken(self.next)
     }
 
-    /// Writes a checkpoint file in each directory. The real ones list only what is in their directory; here one list holds all.
+    /// Writes a checkpoint file in each directory. Kafka's files list only their own directory's logs; the model keeps
+    /// one list for all.
     fn write_checkpoint(&mut self, ctx: &mut Ctx<'_>, what: Flush, entries: usize) {
         // The scheduler runs one instance of a task at a time: the next one waits for a slow fsync.
         if self.under_way.values().any(|other| std::mem::discriminant(other) == std::mem::discriminant(&what)) {
@@ -124,12 +126,12 @@ impl Storage {
 }
 
 impl ReplicaManager {
-    /// Whether the logs are loaded.
+    /// Returns whether the logs are loaded.
     pub fn is_loaded(&self) -> bool {
         self.loaded
     }
 
-    /// A disk request ended.
+    /// Handles a completed disk request.
     pub fn on_disk(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -158,7 +160,7 @@ impl ReplicaManager {
                     }
                 }
                 Flush::Recovery(dir) => dirs.report(dir, error),
-                // One request stands for a file in each directory.
+                // One request represents a file in each directory.
                 _ => dirs.online().into_iter().for_each(|dir| dirs.report(dir, error)),
             }
             return;
@@ -182,8 +184,8 @@ impl ReplicaManager {
         }
     }
 
-    /// The process stops existing. All that was written stays if the process alone died; a power loss takes what was not
-    /// fsynced, but for a random prefix. Returns whether anything written was lost.
+    /// Simulates a crash. A process crash loses nothing that was written; a power loss keeps only a random prefix of
+    /// the unflushed data. Returns whether any written data was lost.
     pub fn crash(&mut self, loss: Loss, random: &mut Random) -> bool {
         let mut lost = false;
         self.shared.storage.crash();
@@ -214,7 +216,7 @@ impl ReplicaManager {
         lost
     }
 
-    /// The scheduler's tasks begin once the logs are loaded.
+    /// Starts the scheduler's periodic tasks, once the logs are loaded.
     pub(super) fn start_background_tasks(&self, ctx: &mut Ctx<'_>) {
         let first_check = self.shared.timer_phase.offset(ctx, self.shared.lag_max() / 2);
         self.schedule(ctx, first_check.unwrap_or(Span::ZERO), ReplicaTimer::IsrExpiration);
@@ -225,7 +227,8 @@ impl ReplicaManager {
         }
     }
 
-    /// A checkpoint file's content: `offset` of every log in use. What stands there for logs in failed directories stays.
+    /// Builds a checkpoint from the `offset` of every online log. Entries for logs in failed directories are kept
+    /// unchanged.
     pub(super) fn checkpoint(&self, offset: impl Fn(&Log) -> u64, recovery_points: bool) -> Checkpoint {
         let in_use = self.partitions.values().map(|partition| (partition.id, offset(&partition.log)));
         if self.offline.is_empty() {
@@ -273,7 +276,7 @@ impl ReplicaManager {
     }
 }
 
-/// What a checkpoint file says of a partition; 0 if nothing.
+/// Returns a partition's checkpointed offset, or 0 if there is none.
 pub(super) fn checkpointed(checkpoint: &Checkpoint, partition: TopicPartition) -> u64 {
     checkpoint.binary_search_by_key(&partition, |entry| entry.0).map_or(0, |index| checkpoint[index].1)
 }

@@ -1,6 +1,6 @@
-//! Where a follower cuts its log before it fetches, under protocols before 2.7 (`AbstractFetcherThread.maybeTruncate`): it asks
-//! its leader for the end of its own newest epoch, until both agree on an epoch (KIP-101, KIP-279). Since 2.7 the answers to
-//! fetches tell it.
+//! Follower truncation before fetching, under protocols before 2.7 (`AbstractFetcherThread.maybeTruncate`). The
+//! follower asks the leader for the end offset of its latest epoch until both agree on an epoch (KIP-101, KIP-279).
+//! Since 2.7, fetch responses carry this information.
 
 use super::ReplicaManager;
 use super::fetcher::{FetchState, FetcherId};
@@ -10,10 +10,10 @@ use crate::observation::TruncateReason;
 use crate::world::Ctx;
 
 impl ReplicaManager {
-    /// Settles what needs no leader, and returns what a thread has to ask its leader before it fetches.
+    /// Truncates the partitions that need no epoch query, and returns the queries for the others.
     pub(super) fn maybe_truncate(&mut self, ctx: &mut Ctx<'_>, key: FetcherId) -> Vec<EpochQuery> {
         let Some(fetcher) = self.fetchers.get_mut(key) else { return Vec::new() };
-        // KAFKA-1211: the defective follower trusts its own high watermark, which may be behind the committed one.
+        // KAFKA-1211: with the bug, the follower truncates to its own high watermark, which may lag the leader's.
         let asks = !self.shared.defects.has(Defect::HwTruncation);
         let mut queries = Vec::new();
         for id in fetcher.truncating() {
@@ -30,7 +30,7 @@ impl ReplicaManager {
         queries
     }
 
-    /// The leader's answer (`maybeTruncateToEpochEndOffsets`).
+    /// Handles the leader's OffsetsForLeaderEpoch response (`maybeTruncateToEpochEndOffsets`).
     pub(super) fn on_epoch_ends(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -41,7 +41,7 @@ impl ReplicaManager {
         for query in queries {
             let id = query.partition;
             let Some(fetcher) = self.fetchers.get_mut(key) else { return };
-            // Not for a partition that has left, or follows in another epoch meanwhile (KAFKA-7786).
+            // Skip a partition that was removed or has changed epoch since the request (KAFKA-7786).
             let fits = |state: &FetchState| {
                 state.truncating && query.current_leader_epoch.is_none_or(|epoch| epoch == state.leader_epoch)
             };
@@ -56,7 +56,7 @@ impl ReplicaManager {
             }
             let settled = match answer.and_then(|answer| answer.end) {
                 Some(end) => partition.truncate_to_epoch_end(ctx, &mut self.shared, end, TruncateReason::EpochQuery),
-                // The leader knows nothing of that epoch nor of a later one: the high watermark is what is left.
+                // The leader knows neither this epoch nor a later one: fall back to the high watermark.
                 None => {
                     partition.truncate(ctx, &mut self.shared, state.offset, TruncateReason::HighWatermark);
                     true

@@ -1,4 +1,4 @@
-//! An application that reads all the time. What it is given counts as processed at once.
+//! An application that consumes continuously. Records count as processed as soon as they are returned.
 
 use std::hash::Hash;
 use std::sync::Arc;
@@ -15,23 +15,22 @@ use crate::random::Random;
 use crate::time::Span;
 use crate::world::{Ctx, In, Message, Timer};
 
-/// What a consumer is to do.
+/// Configuration of a consumer application.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ConsumerSpec {
-    /// Its options.
+    /// Consumer properties.
     pub config: Arc<ConsumerConfig>,
-    /// The brokers: where it begins, and where it finds those that metadata name.
+    /// Broker addresses, for bootstrapping and for resolving the brokers named in metadata.
     pub bootstrap: Addresses,
-    /// The partitions it reads; in a group all partitions of the topics that it subscribes to. Order and repetitions do not
-    /// matter.
+    /// The partitions to read; in a group, all partitions of the subscribed topics. Order and duplicates do not matter.
     pub partitions: Arc<[TopicPartition]>,
-    /// How it came to them.
+    /// Whether partitions are assigned manually or by a group.
     pub subscribed: Subscribed,
-    /// Until the first poll, counted from the start of the first incarnation.
+    /// Delay between the start of the first incarnation and the first poll.
     pub start_after: Span,
-    /// How often it asks for the ends of its partitions, as lag monitors do; never if unset.
+    /// Interval between end offset queries, as a lag monitor makes them; `None` disables them.
     pub end_offsets_every: Option<Span>,
-    /// Which defects it has.
+    /// Known bugs that are enabled.
     pub defects: Defects,
 }
 
@@ -43,7 +42,7 @@ pub struct Consumer {
 }
 
 impl Consumer {
-    /// A consumer that has not started.
+    /// Creates a consumer that has not started.
     pub fn new(spec: ConsumerSpec) -> Self {
         let client = ClientSpec {
             number: ClientId(0),
@@ -55,22 +54,22 @@ impl Consumer {
         Self { client: KafkaConsumer::new(client, &spec.subscribed), spec }
     }
 
-    /// Says whether the name of its bootstrap servers leads to another cluster by now. It matters when it is looked up again.
+    /// Sets whether the bootstrap DNS name now resolves to another cluster. Takes effect at the next lookup.
     pub const fn name_leads_elsewhere(&mut self, elsewhere: bool) {
         self.client.name_leads_elsewhere(elsewhere);
     }
 
-    /// The offset that it reads next, `None` before it is known.
+    /// Returns the next offset to read, or `None` if it is not known yet.
     pub fn position(&self, partition: TopicPartition) -> Option<u64> {
         self.client.position(partition)
     }
 
-    /// Whether the partition is among those that it reads now.
+    /// Returns whether the partition is currently assigned to this consumer.
     pub fn reads(&self, partition: TopicPartition) -> bool {
         self.client.reads(partition)
     }
 
-    /// Sets the timer for the next question for the ends of its partitions, if it is to ask at all.
+    /// Schedules the next end offset query, if they are enabled.
     fn schedule_end_question(&self, ctx: &mut Ctx<'_>) {
         if let Some(interval) = self.spec.end_offsets_every {
             ctx.set_timer(interval, Timer::Kafka(KafkaTimer::Client(ClientTimer::EndOffsets)));

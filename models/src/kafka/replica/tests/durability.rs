@@ -1,4 +1,4 @@
-//! What kills and power losses leave.
+//! Durability across process kills and power losses.
 
 use super::*;
 use crate::observation::TruncateReason;
@@ -29,7 +29,7 @@ fn a_kill_loses_nothing_written_and_the_high_watermark_is_the_checkpointed_one()
 }
 
 #[test]
-fn power_loss_takes_an_unflushed_tail_and_the_leader_gives_it_back() {
+fn power_loss_drops_an_unflushed_tail_and_replication_restores_it() {
     let mut cluster = Cluster::led_by_0(|_| {});
     for _ in 0..50 {
         cluster.produce(0, Acks::All, 1);
@@ -52,7 +52,7 @@ fn power_loss_takes_an_unflushed_tail_and_the_leader_gives_it_back() {
 }
 
 #[test]
-fn flush_on_every_record_holds_the_answer_and_loses_nothing() {
+fn flush_on_every_record_delays_the_response_and_loses_nothing() {
     let mut cluster = Cluster::led_by_0(|config| config.log_flush_interval_messages = 1);
     cluster.produce(0, Acks::Leader, 2);
     assert_eq!(cluster.last_produce(0), None, "the answer waits for the fsync");

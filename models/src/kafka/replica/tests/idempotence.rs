@@ -44,7 +44,7 @@ fn a_duplicate_waits_for_its_original_and_counts_no_second_time() {
 }
 
 #[test]
-fn records_that_were_cut_are_no_duplicates() {
+fn truncated_records_are_not_duplicates() {
     let mut cluster = Cluster::led_by_0(|_| {});
     cluster.harness.hold(0, 1);
     cluster.harness.hold(0, 2);

@@ -2,7 +2,7 @@
 
 use super::*;
 
-/// A leader whose followers are cut off at a known time.
+/// Returns a cluster whose leader is partitioned from its followers at a known time.
 fn cut_off() -> Cluster {
     let mut cluster = Cluster::led_by_0(|config| config.min_insync_replicas = 2);
     cluster.run_ms(1_000);
@@ -47,7 +47,7 @@ fn a_committed_shrink_moves_the_high_watermark_and_refuses_producers() {
     assert_eq!(cluster.last_produce(0), Some((ErrorCode::NotEnoughReplicas, None)));
     assert_eq!(cluster.ends(0), (1, 1), "nothing was appended");
     cluster.produce(0, Acks::Leader, 1);
-    assert_eq!(cluster.last_produce(0), Some((ErrorCode::None, Some(1))), "acks=1 does not ask");
+    assert_eq!(cluster.last_produce(0), Some((ErrorCode::None, Some(1))), "acks=1 ignores min.insync.replicas");
 }
 
 #[test]
@@ -62,7 +62,7 @@ fn followers_that_reach_the_high_watermark_join_one_by_one() {
     cluster.run_ms(2_000);
     let first = cluster.asked(0);
     assert_eq!(first.len(), 1);
-    assert_eq!(cluster.isr(0), (vec![0], first[0].clone()), "the high watermark waits for who may have joined");
+    assert_eq!(cluster.isr(0), (vec![0], first[0].clone()), "the high watermark waits for the maximal ISR");
     cluster.answer_isr(0, None);
     cluster.run_ms(1_000); // An idle follower is looked at with its next fetch.
     cluster.answer_isr(0, None);
@@ -100,7 +100,7 @@ fn a_follower_joins_only_beyond_the_epoch_start() {
     }
 }
 
-/// `DefaultAlterPartitionManager`: one request at a time, sent as soon as there is something to ask.
+/// `DefaultAlterPartitionManager` has one request in flight, and sends it as soon as there is a change.
 #[test]
 fn the_first_of_many_changes_goes_alone() {
     let mut cluster = Cluster::new(|_| {});

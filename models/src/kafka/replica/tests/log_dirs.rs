@@ -30,9 +30,9 @@ fn a_failed_directory_takes_its_replicas_and_leaves_the_others() {
         _ => None,
     });
     assert_eq!(offline, [(1, 1)]);
-    assert_eq!(cluster.harness.process(0).told_of_log_dirs, 1, "the controller hears of it once");
+    assert_eq!(cluster.harness.process(0).told_of_log_dirs, 1, "the controller is notified once");
 
-    // That is what the controller learns from, whatever the epochs.
+    // The controller learns of the failure from this response, regardless of the epochs.
     cluster.harness.process_mut(0).answers.clear();
     cluster.elect_all(&[0], &[P0, P1], 0, 1, &ALL);
     let answers = cluster.harness.process(0).answers.iter().find_map(|answer| match answer {
@@ -41,7 +41,7 @@ fn a_failed_directory_takes_its_replicas_and_leaves_the_others() {
     });
     assert_eq!(answers, Some(vec![(P0, ErrorCode::StaleControllerEpoch), (P1, ErrorCode::KafkaStorageError)]));
 
-    // At the next start a mended directory is found as it was.
+    // A repaired directory is loaded intact at the next start.
     cluster.harness.disk_mut(0).failing_dirs.clear();
     cluster.harness.crash(0, Loss::Memory);
     cluster.harness.restart(0);
@@ -57,12 +57,12 @@ fn the_last_directory_takes_the_broker_with_it() {
     cluster.produce(0, Acks::Leader, 1);
     assert_eq!(cluster.last_produce(0), Some((ErrorCode::KafkaStorageError, None)));
     let down = |what: &Observation| matches!(what, Observation::Down { .. }).then_some(());
-    assert!(cluster.observed(0, down).is_empty(), "one is left, as far as anybody knows");
+    assert!(cluster.observed(0, down).is_empty(), "the second failure is not detected yet");
     cluster.run_ms(6_000); // The next checkpoint.
     assert_eq!(cluster.observed(0, down).len(), 1);
 }
 
-/// What was recovered and what was closed, in order.
+/// Returns a broker's recovery, load and close events, in order.
 fn history(cluster: &Cluster, broker: i32) -> Vec<String> {
     cluster.observed(broker, |what| match what {
         Observation::LogRecoveryBegin { logs, bytes, .. } => Some(format!("begin {logs} {bytes}")),
@@ -96,7 +96,7 @@ fn a_clean_shutdown_spares_the_recovery_and_survives_a_power_loss() {
     cluster.run_ms(10);
     assert_eq!(history(&cluster, 1), ["closed true 300", "loaded 6 6"], "nothing is read again, nothing is lost");
 
-    // The marker is gone with the start: it vouches for one stop only.
+    // Start-up deletes the marker, so it covers only one shutdown.
     cluster.elect(&[1], 0, 1, &ALL);
     cluster.run_ms(500);
     cluster.produce(0, Acks::All, 1);
@@ -136,7 +136,7 @@ fn recovery_takes_as_long_as_its_slowest_thread() {
 }
 
 #[test]
-fn recovery_needs_room_for_a_snapshot_unless_an_older_one_gives_its_own() {
+fn recovery_needs_space_for_a_snapshot_unless_it_replaces_one() {
     let restart = |cluster: &mut Cluster, room: u64| {
         cluster.harness.observed.clear();
         cluster.harness.crash(0, Loss::Memory);
@@ -189,7 +189,7 @@ fn with_blocks_smaller_than_pages_the_second_recovery_on_a_full_disk_fails() {
 }
 
 #[test]
-fn a_lost_disk_leaves_nothing_and_whoever_watches_sees_it() {
+fn a_lost_disk_leaves_no_logs_and_the_loss_is_observed() {
     let mut cluster = Cluster::led_by_0(|_| {});
     cluster.produce(0, Acks::All, 3);
     cluster.run_ms(1_000);
@@ -200,5 +200,5 @@ fn a_lost_disk_leaves_nothing_and_whoever_watches_sees_it() {
     assert!(cluster.harness.process(1).manager.partitions.is_empty());
     cluster.elect(&[1], 0, 1, &ALL);
     cluster.run_ms(1_000);
-    assert_eq!(cluster.values(1), cluster.values(0), "its leader gives it everything again");
+    assert_eq!(cluster.values(1), cluster.values(0), "the log is replicated again");
 }

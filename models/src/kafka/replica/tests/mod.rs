@@ -1,4 +1,4 @@
-//! Brokers made of a replica manager and a metadata cache alone; the test is the controller and the client.
+//! Test brokers that consist of a replica manager and a metadata cache. The test acts as controller and client.
 
 mod durability;
 mod idempotence;
@@ -38,13 +38,13 @@ const ALL: [i32; 3] = [0, 1, 2];
 struct Broker {
     manager: ReplicaManager,
     cache: MetadataCache,
-    /// Answers on the test's connection.
+    /// Responses sent on the test's connection.
     answers: Vec<Response>,
     /// ISR changes that the test has not answered.
     asked: Vec<AlterPartitionItem>,
-    /// Partitions named in fetch requests and answers sent, by frames.
+    /// Number of partitions in each fetch request and response sent.
     fetch_sizes: Vec<usize>,
-    /// How often the controller was to hear of a failed log directory.
+    /// Number of log directory failure notifications for the controller.
     told_of_log_dirs: u32,
 }
 
@@ -165,7 +165,7 @@ impl Cluster {
         cluster
     }
 
-    /// A cluster in which broker 0 leads `P0` in epoch 1 with everybody in the ISR.
+    /// Creates a cluster in which broker 0 leads `P0` in epoch 1 with a full ISR.
     fn led_by_0(set: impl Fn(&mut BrokerConfig)) -> Self {
         let mut cluster = Self::new(set);
         cluster.elect(&ALL, 0, 1, &ALL);
@@ -186,7 +186,7 @@ impl Cluster {
         self.say(to, Body::Request(request));
     }
 
-    /// The controller tells `to` who is alive.
+    /// Sends UpdateMetadata to broker `to`.
     fn update_metadata(&mut self, to: i32, live: &[i32], partitions: Vec<PartitionLeadership>) {
         let live_brokers = live.iter().map(|id| BrokerId(*id)).collect();
         let request = UpdateMetadataRequest {
@@ -211,7 +211,7 @@ impl Cluster {
         PartitionLeadership { partition: id, controller_epoch: 1, state, replicas: brokers(&ALL), is_new: false }
     }
 
-    /// The controller elects a leader of `P0` and tells `told`.
+    /// Elects a leader of `P0` and notifies the brokers in `told`.
     fn elect(&mut self, told: &[i32], leader: i32, leader_epoch: i32, isr: &[i32]) {
         self.elect_all(told, &[P0], leader, leader_epoch, isr);
     }
@@ -249,7 +249,7 @@ impl Cluster {
         })
     }
 
-    /// Produces to `P0`; the answer, if it is there at once, is in [`Cluster::last_produce`].
+    /// Produces to `P0`. [`Cluster::last_produce`] returns the response.
     fn produce(&mut self, to: i32, acks: Acks, records: u64) {
         let batch = self.batch(records, None);
         self.produce_batch(to, acks, batch);
@@ -292,7 +292,7 @@ impl Cluster {
         asked.iter().map(|item| item.new_isr.iter().map(|id| id.0).collect()).collect()
     }
 
-    /// The controller answers what `broker` asked: it stores the ISR, or refuses.
+    /// Answers `broker`'s pending ISR changes, by committing them or with `refusal`.
     fn answer_isr(&mut self, broker: i32, refusal: Option<ErrorCode>) {
         let items = self.harness.process(broker as u16).asked.clone();
         let answer = |item: &AlterPartitionItem| {
@@ -327,7 +327,7 @@ impl Cluster {
         of_broker.filter_map(|seen| pick(&seen.what)).collect()
     }
 
-    /// Every cut of `P0` on a broker, as (from, to).
+    /// Returns every truncation of `P0` on a broker, as (from, to).
     fn cuts(&self, broker: i32) -> Vec<(u64, u64)> {
         self.observed(broker, |what| match what {
             Observation::Truncate { from, to, .. } => Some((*from, *to)),

@@ -1,10 +1,10 @@
-//! The rules of protocols before 2.7, and the defects of their time.
+//! Behaviour under protocols before 2.7, and the known bugs of those versions.
 
 use super::*;
 use crate::defect::Defect;
 use crate::options::OptionValue;
 
-/// A cluster with these defects, or else of that protocol, in which broker 0 leads `P0` in epoch 1.
+/// Creates a cluster with the given protocol and known bugs, in which broker 0 leads `P0` in epoch 1.
 fn led_by_0(protocol: Option<&str>, defects: &[Defect]) -> Cluster {
     let version = protocol.map(|text| OptionValue::parse(text).expect("a version"));
     let set = |config: &mut BrokerConfig| config.inter_broker_protocol_version = version;
@@ -20,8 +20,8 @@ fn hold_all(cluster: &mut Cluster) {
     }
 }
 
-/// KIP-101, KIP-279: in epochs that the leader does not know logs are cut to the common prefix, unless its answer names no
-/// epoch.
+/// KIP-101, KIP-279: a log with epochs unknown to the leader is truncated to the common prefix, unless the response
+/// carries no epoch.
 #[test]
 fn an_epoch_that_the_leader_does_not_know_is_asked_about_until_both_agree() {
     let check = |protocol, defects: &[Defect], expected: &[u64]| {
@@ -48,14 +48,18 @@ fn an_epoch_that_the_leader_does_not_know_is_asked_about_until_both_agree() {
     check(Some("1.1"), &[], &forked);
 }
 
-/// KAFKA-1211 (R01): a follower that has not heard of the high watermark yet keeps what is committed.
+/// KAFKA-1211 (R01): a follower with a stale high watermark keeps committed records.
 #[test]
-fn a_follower_cuts_to_its_own_high_watermark_only_before_epochs() {
+fn a_follower_truncates_to_its_own_high_watermark_only_before_epochs() {
     let check = |protocol, defects: &[Defect], expected: &[(u64, u64)]| {
         let mut cluster = led_by_0(protocol, defects);
         cluster.produce(0, Acks::All, 2);
         cluster.run_ms(5);
-        assert_eq!((cluster.ends(0), cluster.ends(1)), ((2, 2), (2, 0)), "committed, and not yet told");
+        assert_eq!(
+            (cluster.ends(0), cluster.ends(1)),
+            ((2, 2), (2, 0)),
+            "committed, but the follower does not know yet"
+        );
         cluster.elect(&[1, 2], 2, 2, &[1, 2]);
         cluster.run_ms(2_000);
         assert_eq!(cluster.cuts(1), expected, "{protocol:?} {defects:?}");
@@ -87,7 +91,7 @@ fn an_idle_leader_bounds_the_epochs_before_its_own() {
     check(None, &[Defect::EpochNotStoredOnElection], (4, 0)); // Its high watermark.
 }
 
-/// KAFKA-7164 (R06), KAFKA-7395 (R07): broker 1 misses an epoch in which its leader follows another one, and cuts its log.
+/// KAFKA-7164 (R06), KAFKA-7395 (R07): broker 1 misses an epoch in which its leader becomes a follower and truncates.
 #[test]
 fn a_follower_that_misses_an_epoch_is_not_served_in_the_next_one() {
     let check = |protocol, defects: &[Defect], told: bool, expected: &[u64]| {

@@ -4,7 +4,7 @@ use super::*;
 use crate::defect::Defect;
 use crate::kafka::config::ReplicaSelector;
 
-/// Segments of two batches, of which one and a half are kept.
+/// Configures segments of two batches and a retention of one and a half segments.
 fn keep_little(config: &mut BrokerConfig) {
     config.log_segment_bytes = 250;
     config.log_retention_bytes = 300;
@@ -37,8 +37,8 @@ fn every_replica_deletes_whole_segments_below_its_high_watermark() {
     assert_eq!(values, (11..=20).collect::<Vec<_>>());
 }
 
-/// A follower whose end lies before its leader's start drops its log; the defective one (KAFKA-9491, R16) keeps its high
-/// watermark, with which it can serve nobody.
+/// A follower whose log ends before its leader's log start truncates fully. With KAFKA-9491 (R16) it keeps its old high
+/// watermark, and cannot serve fetches.
 #[test]
 fn a_follower_that_retention_overtook_begins_where_its_leader_does() {
     for (defects, during) in [(Defects::NONE, 6), (Defects::NONE.with(Defect::StaleHwAfterFullTruncation), 0)] {

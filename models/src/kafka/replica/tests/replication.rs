@@ -27,7 +27,7 @@ fn acks_all_waits_for_the_isr_and_followers_learn_the_high_watermark_one_round_l
 }
 
 #[test]
-fn a_deposed_leader_cuts_its_unreplicated_tail_and_takes_the_new_one() {
+fn a_deposed_leader_truncates_its_unreplicated_tail_and_takes_the_new_one() {
     let mut cluster = Cluster::led_by_0(|_| {});
     cluster.produce(0, Acks::All, 2);
     cluster.run_ms(600);
@@ -53,7 +53,7 @@ fn a_deposed_leader_cuts_its_unreplicated_tail_and_takes_the_new_one() {
     }
 }
 
-/// Fetches that were under way when the epoch changed are fenced, and their partitions rest for `replica.fetch.backoff.ms`.
+/// Fetches in flight at an epoch change are fenced, and their partitions back off for `replica.fetch.backoff.ms`.
 #[test]
 fn a_new_epoch_of_the_same_leader_holds_writes_up_for_a_second() {
     let mut cluster = Cluster::with_defects(|_| {}, Defects::NONE.with(Defect::StaleFetchAnswer));
@@ -67,7 +67,7 @@ fn a_new_epoch_of_the_same_leader_holds_writes_up_for_a_second() {
     assert_eq!(cluster.last_produce(0), Some((ErrorCode::None, Some(0))));
 }
 
-/// KAFKA-18991: the refusal of a fetch of the old epoch is dropped like any other answer to it.
+/// KAFKA-18991: the error for a fetch of the old epoch is dropped like any other stale response.
 #[test]
 fn a_follower_that_compares_epochs_goes_on_at_once_in_a_new_one() {
     let mut cluster = Cluster::led_by_0(|_| {});
@@ -79,7 +79,7 @@ fn a_follower_that_compares_epochs_goes_on_at_once_in_a_new_one() {
 
 /// KAFKA-1211 (R01): records below the leader's high watermark survive two elections within one fetch round.
 #[test]
-fn a_follower_does_not_cut_to_its_own_high_watermark() {
+fn a_follower_does_not_truncate_to_its_own_high_watermark() {
     let mut cluster = Cluster::led_by_0(|_| {});
     cluster.produce(0, Acks::All, 1);
     cluster.harness.run_for(Span::from_us(1_300));
@@ -93,7 +93,7 @@ fn a_follower_does_not_cut_to_its_own_high_watermark() {
 
 /// KAFKA-6361 (R03): the leader does not know the follower's epoch, and the follower asks until both agree.
 #[test]
-fn logs_that_part_in_unknown_epochs_are_cut_to_the_common_prefix() {
+fn logs_that_diverge_in_unknown_epochs_are_truncated_to_the_common_prefix() {
     let mut cluster = Cluster::led_by_0(|_| {});
     cluster.produce(0, Acks::All, 5);
     cluster.run_ms(600);
@@ -116,7 +116,7 @@ fn logs_that_part_in_unknown_epochs_are_cut_to_the_common_prefix() {
     }
 }
 
-/// KAFKA-13141 (R09): the position of a follower that is told to cut is no progress.
+/// KAFKA-13141 (R09): the fetch offset of a diverged follower is not progress.
 #[test]
 fn a_diverging_fetch_does_not_move_the_high_watermark() {
     let mut cluster = Cluster::led_by_0(|_| {});
@@ -128,7 +128,7 @@ fn a_diverging_fetch_does_not_move_the_high_watermark() {
     cluster.elect(&[1], 1, 2, &ALL);
     cluster.produce(1, Acks::Leader, 3); // Up to offset 5, in epoch 2; nobody else follows.
     cluster.elect(&[0], 1, 2, &ALL);
-    // The old leader's fetch from offset 10, by hand: it is told where to cut, and counts for nothing.
+    // Send the old leader's fetch from offset 10 by hand: it gets a diverging epoch and is not counted.
     let fetch = FetchPartition {
         partition: P0,
         current_leader_epoch: Some(2),
@@ -145,9 +145,9 @@ fn a_diverging_fetch_does_not_move_the_high_watermark() {
     assert_eq!(remotes.iter().map(|remote| remote.log_end).collect::<Vec<_>>(), [None, None]);
 }
 
-/// KAFKA-13207 (R10): the answer that tells a follower where to cut comes when it leads again.
+/// KAFKA-13207 (R10): a diverging-epoch response arrives after the follower has become leader again.
 #[test]
-fn a_late_divergence_does_not_cut_a_leaders_log() {
+fn a_late_divergence_does_not_truncate_a_leaders_log() {
     for (defects, cuts) in
         [(Defects::NONE, vec![]), (Defects::NONE.with(Defect::TruncateAfterRoleChange), vec![(5, 2)])]
     {
@@ -182,7 +182,8 @@ fn a_late_divergence_does_not_cut_a_leaders_log() {
     }
 }
 
-/// KAFKA-15510: after an empty first answer the defective follower sends no epoch, so its leader cannot see a divergence.
+/// KAFKA-15510: with the bug, a follower sends no epoch after an empty first response, so its leader cannot detect
+/// divergence.
 #[test]
 fn the_defect_forgets_the_fetched_epoch_after_an_empty_answer() {
     for (defects, expected) in [(Defects::NONE, Some(1)), (Defects::NONE.with(Defect::ForgottenFetchedEpoch), None)] {

@@ -1,4 +1,4 @@
-//! Incremental fetch sessions: what a fetch costs, and what consumers see.
+//! Incremental fetch sessions: fetch sizes and consumer reads.
 
 use super::*;
 
