@@ -1,4 +1,4 @@
-//! What the judge is told of a deployment before it sees the first observation.
+//! Description of the deployment that the checker receives before the first observation.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -10,14 +10,14 @@ use crate::laws::ledger::Law;
 use crate::laws::sight::Sight;
 use crate::time::{Instant, Span};
 
-/// What a process is.
+/// The role of a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ProcessKind {
     /// A ZooKeeper server.
     ZooKeeper(Sid),
     /// A broker.
     Broker(BrokerId),
-    /// A controller of KRaft mode.
+    /// A KRaft controller.
     Controller(BrokerId),
     /// A producer.
     Producer,
@@ -27,58 +27,58 @@ pub enum ProcessKind {
     Admin,
     /// An application with a ZooKeeper session.
     Session,
-    /// A process of another cluster, of which nothing is seen here.
+    /// A process of another cluster, which this checker does not observe.
     Elsewhere,
 }
 
 /// A process of the deployment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ProcessFacts {
-    /// What it is.
+    /// Its role.
     pub kind: ProcessKind,
-    /// Where it runs.
+    /// The host that it runs on.
     pub host: HostId,
-    /// Whether the scenario wants it running when the faults are over.
+    /// Whether the scenario expects it to be running after the last fault.
     pub wanted: bool,
 }
 
 /// A partition of the workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PartitionFacts {
-    /// Which.
+    /// Topic and partition number.
     pub partition: TopicPartition,
-    /// How many replicas it has.
+    /// Number of replicas.
     pub replication_factor: u32,
 }
 
 /// A consumer group of the workload.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GroupFacts {
-    /// Its name.
+    /// The group id.
     pub group: Group,
     /// Its members' processes.
     pub members: Vec<ProcessId>,
-    /// `session.timeout.ms`, the largest.
+    /// The largest `session.timeout.ms` of its members.
     pub session_timeout: Span,
-    /// `max.poll.interval.ms`, the largest: how long a rebalance may wait for members.
+    /// The largest `max.poll.interval.ms` of its members, which limits how long a rebalance waits for them.
     pub rebalance_timeout: Span,
 }
 
-/// The settings that decide what is promised, and how long recovery may take.
+/// The settings that determine which guarantees apply and how long recovery may take.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Facts {
     /// Every process, by [`ProcessId`].
     pub processes: Vec<ProcessFacts>,
-    /// What people call the processes, by [`ProcessId`]; a process without a name is called by its number.
+    /// Display names, by [`ProcessId`]. A process without a name is shown by its number.
     pub names: Vec<Arc<str>>,
-    /// The partitions to judge, those of the brokers' own topics included; observations of others are passed over.
+    /// The partitions to check, including those of internal topics. Observations of other partitions are ignored.
     pub partitions: Vec<PartitionFacts>,
     /// The consumer groups.
     pub groups: Vec<GroupFacts>,
     /// `offsets.topic.num.partitions`.
     pub offsets_partitions: u32,
-    /// Brokers whose `inter.broker.protocol.version` is older than 2.7-IV2: where they lead, they write the ISR to ZooKeeper
-    /// themselves, and no controller looks at who joins it (KIP-497).
+    /// Brokers whose `inter.broker.protocol.version` is older than 2.7-IV2. As leaders they write the ISR to ZooKeeper
+    /// themselves, so the controller does not validate ISR expansions (KIP-497).
     pub isr_writers: Vec<BrokerId>,
     /// `min.insync.replicas`.
     pub min_isr: u32,
@@ -98,24 +98,24 @@ pub struct Facts {
     pub sync_limit: u32,
     /// `forceSync` of every ZooKeeper server.
     pub force_sync: bool,
-    /// What the producers ask for.
+    /// The producers' `acks`.
     pub acks: Acks,
     /// `enable.idempotence`.
     pub idempotence: bool,
-    /// How long a record's fate may be open: `max.block.ms` and `delivery.timeout.ms` together.
+    /// Longest time that a send may stay unresolved: `max.block.ms` plus `delivery.timeout.ms`.
     pub delivery: Span,
-    /// The longest time between two sends to one partition while all is well; `None` if nobody sends.
+    /// Longest interval between two sends to one partition in a healthy cluster; `None` without producers.
     pub produce_interval: Option<Span>,
-    /// Whether the workload keeps asking the controller for something that makes it write to ZooKeeper. Without such a
-    /// probe, "has acted since" cannot be demanded of a controller, nor "a write succeeded" of ZooKeeper.
+    /// Whether the workload keeps sending the controller requests that make it write to ZooKeeper. Without this probe
+    /// the checker cannot require a recent controller action or a successful ZooKeeper write.
     pub controller_probe: bool,
-    /// Whether clients of ZooKeeper's own keep writing to it: then "a write succeeded" can be demanded of it.
+    /// Whether plain ZooKeeper clients keep writing, so that the checker can require a successful write.
     pub zookeeper_probe: bool,
-    /// Laws that are known to be broken: that is counted, and fails nothing.
+    /// Invariants with known violations, which are counted but do not fail the run.
     pub known_breaches: Vec<Law>,
-    /// What there is to see.
+    /// The kinds of observation that are available.
     pub sight: Sight,
-    /// When start-up is over: coverage and controller counts begin.
+    /// End of the warm-up. Coverage and controller counts start here.
     pub start: Instant,
 }
 
@@ -131,18 +131,18 @@ impl Facts {
         self.processes.iter().any(|process| matches!(process.kind, ProcessKind::Controller(_)))
     }
 
-    /// What is known of a group.
+    /// Returns the description of a group.
     pub(super) fn group(&self, group: &Group) -> Option<&GroupFacts> {
         self.groups.iter().find(|facts| facts.group == *group)
     }
 
-    /// Where a group's offsets are kept.
+    /// Returns the partition that stores a group's offsets.
     pub(super) fn offsets_partition(&self, group: &Group) -> TopicPartition {
         crate::kafka::group::offsets_partition(group, self.offsets_partitions)
     }
 }
 
-/// Dense numbers for brokers, servers and partitions.
+/// Dense indexes for brokers, ZooKeeper servers and partitions.
 #[derive(Clone, Debug)]
 pub(super) struct Roster {
     pub(super) facts: Facts,
@@ -150,9 +150,9 @@ pub(super) struct Roster {
     pub(super) brokers: Vec<(BrokerId, ProcessId)>,
     /// ZooKeeper servers in the order of their processes.
     pub(super) servers: Vec<(Sid, ProcessId)>,
-    /// Per process its number among brokers or servers.
+    /// Each process's index among the brokers or the servers.
     numbers: Vec<Option<u16>>,
-    /// The dense number of each partition.
+    /// The index of each partition.
     partitions: ByPartition<u32>,
     /// Processes that permanent faults have removed from the cluster.
     pub(super) lost: BTreeSet<ProcessId>,
@@ -188,12 +188,12 @@ impl Roster {
         Self { facts, brokers, servers, numbers, partitions, lost: BTreeSet::new() }
     }
 
-    /// What people call a process.
+    /// Returns the display name of a process.
     pub(super) fn process_name(&self, process: ProcessId) -> String {
         self.facts.names.get(usize::from(process.0)).map_or_else(|| process.to_string(), ToString::to_string)
     }
 
-    /// The number of the broker that runs as `process`.
+    /// Returns the index of the broker that runs as `process`.
     pub(super) fn broker(&self, process: ProcessId) -> Option<usize> {
         let index = usize::from(process.0);
         matches!(self.facts.processes.get(index)?.kind, ProcessKind::Broker(_))
@@ -201,7 +201,7 @@ impl Roster {
             .map(usize::from)
     }
 
-    /// The number of the ZooKeeper server that runs as `process`.
+    /// Returns the index of the ZooKeeper server that runs as `process`.
     pub(super) fn server(&self, process: ProcessId) -> Option<usize> {
         let index = usize::from(process.0);
         matches!(self.facts.processes.get(index)?.kind, ProcessKind::ZooKeeper(_))
@@ -209,7 +209,7 @@ impl Roster {
             .map(usize::from)
     }
 
-    /// The id of the broker or controller that runs as `process`.
+    /// Returns the id of the broker or controller that runs as `process`.
     pub(super) fn node(&self, process: ProcessId) -> Option<BrokerId> {
         match self.facts.processes.get(usize::from(process.0))?.kind {
             ProcessKind::Broker(id) | ProcessKind::Controller(id) => Some(id),
@@ -217,22 +217,22 @@ impl Roster {
         }
     }
 
-    /// The number of the broker with this id. There are few: a scan beats a map.
+    /// Returns the index of the broker with this id. With few brokers, a scan is faster than a map.
     pub(super) fn broker_number(&self, id: BrokerId) -> Option<usize> {
         self.brokers.iter().position(|(broker, _)| *broker == id)
     }
 
-    /// The number of a partition.
+    /// Returns the index of a partition.
     pub(super) fn partition(&self, partition: TopicPartition) -> Option<usize> {
         self.partitions.get(partition).map(|number| *number as usize)
     }
 
-    /// The name of partition number `index`.
+    /// Returns the partition with this index.
     pub(super) fn name(&self, index: usize) -> TopicPartition {
         self.facts.partitions[index].partition
     }
 
-    /// Whether the scenario wants `process` running in the end.
+    /// Returns whether the scenario expects `process` to be running at the end.
     pub(super) fn wanted(&self, process: ProcessId) -> bool {
         self.facts.processes.get(usize::from(process.0)).is_some_and(|process| process.wanted) && !self.is_lost(process)
     }

@@ -1,34 +1,34 @@
-//! What a run has met: whether its faults had an effect worth the name.
+//! Coverage of a run: which notable events its faults caused.
 
 use crate::laws::views::gate::is_unclean;
 use crate::laws::views::store::StoreEvent;
 use crate::observation::Observation;
 
-/// Events that a run has met since start-up was over.
+/// Events that occurred after the warm-up.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Coverage {
-    /// ZooKeeper had a serving leader and then had none.
+    /// ZooKeeper lost its serving leader.
     pub zookeeper_quorum_lost: bool,
     /// The session of a registered broker expired.
     pub session_expired: bool,
-    /// Another controller epoch was stored.
+    /// A new controller epoch was stored.
     pub controller_changed: bool,
-    /// A partition got another leader.
+    /// A partition's leader changed.
     pub leader_moved: bool,
     /// An ISR lost a member.
     pub isr_shrunk: bool,
     /// A leader from outside the ISR was elected.
     pub unclean_election: bool,
-    /// A replica cut records off.
+    /// A replica truncated its log.
     pub truncation: bool,
-    /// A crash took something that had been written.
+    /// A crash lost unflushed data.
     pub lossy_restart: bool,
-    /// A producer could not tell whether its record was written.
+    /// A send had an indeterminate outcome.
     pub ambiguous_write: bool,
 }
 
 impl Coverage {
-    /// Every flag with its name.
+    /// Returns every flag with its name.
     pub fn flags(&self) -> [(&'static str, bool); 9] {
         [
             ("zookeeper quorum lost", self.zookeeper_quorum_lost),
@@ -65,7 +65,7 @@ impl Coverage {
         }
     }
 
-    /// Whether ZooKeeper had a serving leader before and after a change.
+    /// Records whether ZooKeeper had a serving leader before and after a change.
     pub(super) fn on_zk_leadership(&mut self, before: bool, after: bool) {
         self.zookeeper_quorum_lost |= before && !after;
     }

@@ -1,22 +1,22 @@
-//! What is left of the promises once ZooKeeper has forgotten transactions that it had committed. That happens where a quorum takes the word
-//! of servers whose disks have come back empty: Zab, and Kafka with it, rests on stable storage.
+//! The guarantees that no longer apply once ZooKeeper has lost committed transactions. This happens when a quorum
+//! relies on servers that restarted with empty disks: Zab, and therefore Kafka, assumes stable storage.
 
 use super::ledger::Law;
 
-/// The most important thing that was forgotten.
+/// The most significant kind of transaction that was lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Forgotten {
-    /// Transactions that mean nothing to Kafka.
+    /// Transactions that Kafka does not use.
     Others,
-    /// Some that Kafka rests on.
+    /// Transactions that Kafka depends on.
     Kafkas,
 }
 
 impl Law {
-    /// Whether forgetting explains its breaches, wherever they are.
+    /// Returns whether the loss allows any violation of this invariant.
     ///
-    /// What happens to a single partition is judged by the gate: only the states that were forgotten explain it. What a process does by
-    /// itself is promised whatever ZooKeeper remembers.
+    /// Per-partition invariants are left to the preconditions, which allow a violation only if that partition's state
+    /// was lost. Invariants on a single process's behaviour apply regardless of ZooKeeper's state.
     pub(super) fn falls_with(self, forgotten: Forgotten) -> bool {
         match self {
             Self::HonestZxid | Self::ZkQuorum | Self::WriteResolved => false,
@@ -29,7 +29,7 @@ impl Law {
         }
     }
 
-    /// Whether a cluster whose controllers are gone for good cannot keep it.
+    /// Returns whether the invariant cannot hold once the controllers are permanently lost.
     pub(super) fn needs_controllers(self) -> bool {
         match self {
             Self::ZkQuorum | Self::WriteResolved => false,

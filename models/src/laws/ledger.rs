@@ -1,4 +1,4 @@
-//! What has been judged so far, what was permitted although it looks wrong, and what was broken.
+//! The table of invariants and their results: checks made, allowed violations and real violations.
 
 use std::fmt;
 
@@ -12,14 +12,14 @@ use crate::time::{Instant, Span};
 
 macro_rules! laws {
     ($($law:ident, $name:literal, $($file:ident)::+ $(, $says:literal)?;)*) => {
-        /// A law, by the name that the catalogue of invariants gives it.
+        /// An invariant, named as in the catalogue of invariants.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
         pub enum Law {
-            $( #[doc = concat!("`", $name, "`, judged in `", stringify!($($file)::+), "`.")] $law, )*
+            $( #[doc = concat!("`", $name, "`, checked in `", stringify!($($file)::+), "`.")] $law, )*
         }
 
         impl Law {
-            /// Every law, in the order of the table.
+            /// All invariants, in table order.
             pub const ALL: &[Self] = &[$(Self::$law),*];
 
             /// Stable id for JSON and stored files. Text for people uses [`Law::label`].
@@ -32,12 +32,12 @@ macro_rules! laws {
                 Self::ALL.iter().copied().find(|law| law.name() == name || law.label() == name)
             }
 
-            /// What it says, in one line.
+            /// Returns a one-line description.
             pub fn says(self) -> &'static str {
                 match self { $(Self::$law => concat!($($says)?),)* }
             }
 
-            /// Where the rule comes from.
+            /// Returns the source of the invariant, such as a KIP, paper or test suite.
             pub fn source(self) -> &'static str {
                 match self { $(Self::$law => super::$($file)::+::SOURCE,)* }
             }
@@ -46,117 +46,117 @@ macro_rules! laws {
 }
 
 laws! {
-    LostWrite, "J-LOST-WRITE", clients::lost_write, "an acknowledged value below an offset that was read is read";
-    Unseen, "J-UNSEEN", clients::unseen, "a read to the end returns every acknowledged value";
-    Duplicate, "J-DUPLICATE", clients::duplicate, "a value stands at one offset";
-    InconsistentOffsets, "J-INCONSISTENT-OFFSETS", clients::inconsistent_offsets, "an offset stands for one value";
-    Phantom, "J-PHANTOM", clients::phantom, "nothing is read that was not sent";
-    PollSkip, "J-POLL-SKIP", clients::poll_order, "a consumer that reads on leaves no record out";
-    NonmonotonicPoll, "J-NONMONOTONIC-POLL", clients::poll_order, "a consumer that reads on gets no record again";
-    NonmonotonicSend, "J-NONMONOTONIC-SEND", clients::send_order, "a producer's records stand in the order of its sends";
-    AbortedRead, "J-G1A", clients::aborted_read, "nothing is read whose writer failed";
+    LostWrite, "J-LOST-WRITE", clients::lost_write, "consumers never skip an acknowledged record";
+    Unseen, "J-UNSEEN", clients::unseen, "a read to the end of the log returns every acknowledged record";
+    Duplicate, "J-DUPLICATE", clients::duplicate, "a record appears at only one offset";
+    InconsistentOffsets, "J-INCONSISTENT-OFFSETS", clients::inconsistent_offsets, "an offset never holds two different records";
+    Phantom, "J-PHANTOM", clients::phantom, "every record read was sent by a producer";
+    PollSkip, "J-POLL-SKIP", clients::poll_order, "consecutive polls never skip a record";
+    NonmonotonicPoll, "J-NONMONOTONIC-POLL", clients::poll_order, "consecutive polls never repeat a record";
+    NonmonotonicSend, "J-NONMONOTONIC-SEND", clients::send_order, "a producer's records appear in send order";
+    AbortedRead, "J-G1A", clients::aborted_read, "a record whose send failed is never read";
     AckStable, "J-ACK-STABLE", clients::ack_stable, "an acknowledged record stays at its offset";
-    RealtimeOrder, "J-REALTIME-ORDER", clients::realtime, "what is sent after an acknowledgement stands behind it";
-    RealtimeLag, "J-REALTIME-LAG", clients::realtime, "how old acknowledged records are when they are read (reported)";
-    ConsumeCount, "J-CONSUME-COUNT", clients::consume_count, "how often consumers get records again (reported)";
-    OffsetRegress, "J-OFFSET-REGRESS", clients::offset_regress, "the end of a log that clients are told never falls";
-    LeaderInIsr, "R-LEADER-IN-ISR", replicas::leader_in_isr, "the stored leader is in the stored ISR";
-    OneLeaderPerEpoch, "R-ONE-LEADER-PER-EPOCH", replicas::one_leader_per_epoch, "one broker leads in a leader epoch, the stored one";
-    LogMatch, "R-LOG-MATCH", replicas::log_match, "replicas agree below their high watermarks";
-    LeaderComplete, "R-LEADER-COMPLETE", replicas::leader_complete, "a new leader holds every committed record";
-    CandidateComplete, "R-CANDIDATE-COMPLETE", replicas::candidate_complete, "every electable replica holds every committed record";
-    AckRule, "R-ACK-RULE", replicas::ack_rule, "`acks=all` is answered below the high watermark with enough replicas";
-    TruncBelowHw, "R-TRUNC-BELOW-HW", replicas::trunc_below_hw, "no truncation removes a committed record";
-    LeaderAppendOnly, "R-LEADER-APPEND-ONLY", replicas::append_only, "leaders only append; epoch and offset name one record";
-    WeakIsr, "R-WEAK-ISR", replicas::isr_logs, "the ISR that a leader knows holds its records below its high watermark";
-    StrongIsr, "R-STRONG-ISR", replicas::isr_logs, "the stored ISR holds a leader's records below its high watermark";
-    ConsistentRead, "R-CONSISTENT-READ", replicas::consistent_read, "the leader holds what was ever read";
-    CommittedReadOnly, "R-COMMITTED-READ-ONLY", replicas::committed_read_only, "nothing is read beyond TrueHW";
-    TrueHwMonotonic, "R-TRUE-HW-MONOTONIC", replicas::true_hw_monotonic, "no leader falls behind TrueHW";
-    HwInLog, "R-HW-IN-LOG", replicas::hw_in_log, "a high watermark lies within its log";
-    IsrJoinRule, "R-ISR-JOIN-RULE", replicas::isr_join_rule, "who joins the ISR has reached the leader's high watermark and epoch";
-    UncleanExclusion, "R-UNCLEAN-EXCLUSION", replicas::unclean_exclusion, "who lost records in a crash leaves the ISR first";
-    NoFullTruncation, "R-NO-FULL-TRUNCATION", replicas::no_full_truncation, "a log is dropped only if it ends before the leader's begins";
+    RealtimeOrder, "J-REALTIME-ORDER", clients::realtime, "a record sent after an acknowledgement gets a higher offset";
+    RealtimeLag, "J-REALTIME-LAG", clients::realtime, "time from acknowledgement to read (reported only)";
+    ConsumeCount, "J-CONSUME-COUNT", clients::consume_count, "number of records that consumers re-read (reported only)";
+    OffsetRegress, "J-OFFSET-REGRESS", clients::offset_regress, "the end offset reported to clients never decreases";
+    LeaderInIsr, "R-LEADER-IN-ISR", replicas::leader_in_isr, "a partition's leader is in its ISR";
+    OneLeaderPerEpoch, "R-ONE-LEADER-PER-EPOCH", replicas::one_leader_per_epoch, "each leader epoch has one leader, the one in the metadata";
+    LogMatch, "R-LOG-MATCH", replicas::log_match, "replicas' logs match below their high watermarks";
+    LeaderComplete, "R-LEADER-COMPLETE", replicas::leader_complete, "a new leader has every committed record";
+    CandidateComplete, "R-CANDIDATE-COMPLETE", replicas::candidate_complete, "every electable replica has every committed record";
+    AckRule, "R-ACK-RULE", replicas::ack_rule, "`acks=all` is acknowledged only below the high watermark, with enough in-sync replicas";
+    TruncBelowHw, "R-TRUNC-BELOW-HW", replicas::trunc_below_hw, "truncation never removes a committed record";
+    LeaderAppendOnly, "R-LEADER-APPEND-ONLY", replicas::append_only, "leaders only append; an epoch and offset identify one record";
+    WeakIsr, "R-WEAK-ISR", replicas::isr_logs, "every replica in the leader's local ISR has the records below its high watermark";
+    StrongIsr, "R-STRONG-ISR", replicas::isr_logs, "every replica in the stored ISR has the records below the leader's high watermark";
+    ConsistentRead, "R-CONSISTENT-READ", replicas::consistent_read, "the leader has every record that was ever read";
+    CommittedReadOnly, "R-COMMITTED-READ-ONLY", replicas::committed_read_only, "consumers read only committed records";
+    TrueHwMonotonic, "R-TRUE-HW-MONOTONIC", replicas::true_hw_monotonic, "a leader's log never ends below the highest committed offset";
+    HwInLog, "R-HW-IN-LOG", replicas::hw_in_log, "a high watermark never exceeds the log end offset";
+    IsrJoinRule, "R-ISR-JOIN-RULE", replicas::isr_join_rule, "a replica joins the ISR only after reaching the leader's high watermark and epoch";
+    UncleanExclusion, "R-UNCLEAN-EXCLUSION", replicas::unclean_exclusion, "a replica that lost records in a crash first leaves the ISR";
+    NoFullTruncation, "R-NO-FULL-TRUNCATION", replicas::no_full_truncation, "a log is fully truncated only if it ends before the leader's log start offset";
     ZombieNoCommit, "R-ZOMBIE-NO-COMMIT", replicas::zombie_no_commit, "a deposed leader commits nothing new";
-    IsrSubsetReplicas, "R-ISR-SUBSET-REPLICAS", replicas::isr_members, "a stored ISR is a part of the replicas, and not empty";
-    QuorumSuperset, "R-QUORUM-SUPERSET", replicas::quorum_superset, "a leader waits for every member of the stored ISR";
-    NoGlobalLoss, "R-NO-GLOBAL-LOSS", clients::ack_stable, "an acknowledged record is on some replica";
-    EpochCacheMonotonic, "R-EPOCH-CACHE-MONOTONIC", replicas::epoch_cache, "leader epochs rise along every log";
-    NoFencedInIsr, "R-NO-FENCED-IN-ISR", replicas::isr_members, "who is not registered for long is in no new ISR";
-    OneActingLeader, "R-ONE-ACTING-LEADER", recovery::one_acting_leader, "a deposed leader hears of it when the faults are over";
+    IsrSubsetReplicas, "R-ISR-SUBSET-REPLICAS", replicas::isr_members, "the ISR is a non-empty subset of the replicas";
+    QuorumSuperset, "R-QUORUM-SUPERSET", replicas::quorum_superset, "a leader waits for every member of the stored ISR before committing";
+    NoGlobalLoss, "R-NO-GLOBAL-LOSS", clients::ack_stable, "every acknowledged record is on at least one replica";
+    EpochCacheMonotonic, "R-EPOCH-CACHE-MONOTONIC", replicas::epoch_cache, "leader epochs never decrease within a log";
+    NoFencedInIsr, "R-NO-FENCED-IN-ISR", replicas::isr_members, "a broker that has been unregistered for some time is never added to an ISR";
+    OneActingLeader, "R-ONE-ACTING-LEADER", recovery::one_acting_leader, "a deposed leader steps down after the faults end";
     ExactlyOnce, "I-EXACTLY-ONCE", replicas::sequences, "an idempotent producer's retries never duplicate a record in the committed log";
-    Order, "I-ORDER", replicas::sequences, "an idempotent producer's sequences have no gap in the committed log";
-    EpochOrder, "I-EPOCH-ORDER", replicas::sequences, "a producer's epochs never fall along the committed log";
-    OnePerEpoch, "C-ONE-PER-EPOCH", metadata::one_per_epoch, "one process claims a controller epoch";
-    ZombieNoEffect, "C-ZOMBIE-NO-EFFECT", metadata::zombie_no_effect, "an old controller has no effect";
-    StaleRequestRejected, "C-STALE-REQUEST-REJECTED", metadata::stale_request_rejected, "a stale control request is not applied";
-    BrokerEpoch, "C-BROKER-EPOCH", metadata::broker_epoch, "broker epochs rise, and what is meant for an earlier one is not applied";
-    EpochMonotonic, "C-EPOCH-MONOTONIC", metadata::transitions, "stored epochs never fall, versions rise by one";
+    Order, "I-ORDER", replicas::sequences, "an idempotent producer's sequence numbers have no gaps in the committed log";
+    EpochOrder, "I-EPOCH-ORDER", replicas::sequences, "a producer's epoch never decreases within the committed log";
+    OnePerEpoch, "C-ONE-PER-EPOCH", metadata::one_per_epoch, "each controller epoch has at most one controller";
+    ZombieNoEffect, "C-ZOMBIE-NO-EFFECT", metadata::zombie_no_effect, "a deposed controller's writes have no effect";
+    StaleRequestRejected, "C-STALE-REQUEST-REJECTED", metadata::stale_request_rejected, "brokers reject stale controller requests";
+    BrokerEpoch, "C-BROKER-EPOCH", metadata::broker_epoch, "broker epochs increase, and requests for an earlier epoch are rejected";
+    EpochMonotonic, "C-EPOCH-MONOTONIC", metadata::transitions, "stored epochs never decrease, and versions increase by one";
     IsrChangeCas, "C-ISR-CHANGE-CAS", metadata::transitions, "within a leader epoch only the leader changes the ISR";
-    OneInflightIsrChange, "C-ONE-INFLIGHT-ISR-CHANGE", metadata::isr_changes, "a leader asks for one ISR change at a time";
-    SuccessMeansStored, "C-SUCCESS-MEANS-STORED", metadata::isr_changes, "an ISR change that succeeded is stored";
-    ReloadOnElection, "C-RELOAD-ON-ELECTION", metadata::reload, "a new controller knows what was stored at its election";
-    NoElectOutside, "C-NO-ELECT-OUTSIDE", metadata::transitions, "a new leader was in the ISR";
-    AtomicBatch, "C-ATOMIC-BATCH", metadata::transitions, "a new leader epoch brings nobody back who had left the ISR";
-    ViewStaleness, "C-VIEW-STALENESS", metadata::converges, "how old the states are that brokers serve (reported)";
-    Leadership, "Z-LEADERSHIP", zookeeper::leadership, "one ZooKeeper server leads in an epoch";
-    Prefix, "Z-PREFIX", zookeeper::prefix, "ZooKeeper servers apply one history";
-    Integrity, "Z-INTEGRITY", zookeeper::integrity, "what ZooKeeper servers deliver was proposed";
-    Agreement, "Z-AGREEMENT", zookeeper::agreement, "of two transactions delivered at two servers, one server delivered both";
-    TotalOrder, "Z-TOTAL-ORDER", zookeeper::total_order, "ZooKeeper servers deliver in one order";
-    LocalPrimaryOrder, "Z-LOCAL-PRIMARY-ORDER", zookeeper::local_primary_order, "a leader's transactions are delivered in its order, without gaps";
-    GlobalPrimaryOrder, "Z-GLOBAL-PRIMARY-ORDER", zookeeper::global_primary_order, "those of older epochs are delivered first";
-    PrimaryIntegrity, "Z-PRIMARY-INTEGRITY", zookeeper::primary_integrity, "a broadcasting leader has delivered what others delivered of older epochs";
-    LeaderCompleteness, "Z-LEADER-COMPLETENESS", zookeeper::leader_completeness, "a ZooKeeper leader holds every committed transaction";
-    EphemeralGone, "Z-EPHEMERAL-GONE", zookeeper::ephemeral_gone, "the nodes of an ended session are gone";
-    AckDurable, "Z-ACK-DURABLE", zookeeper::ack_durable, "what a ZooKeeper server acknowledged survives its crash";
-    CommittedMonotonic, "Z-COMMITTED-MONOTONIC", zookeeper::committed_monotonic, "the committed log only grows";
-    HonestZxid, "Z-HONEST-ZXID", zookeeper::honest_zxid, "a vote's zxid is that of tree and log";
-    EpochAfterHistory, "Z-EPOCH-AFTER-HISTORY", zookeeper::epoch_after_history, "a stored epoch's history is stored too";
-    LegalMessage, "Z-LEGAL-MESSAGE", zookeeper::legal_message, "no message comes in an impossible phase";
-    ReplicasEqual, "Z-REPLICAS-EQUAL", zookeeper::replicas_equal, "trees after the same transaction are equal";
-    VersionAgreement, "Z-VERSION-AGREEMENT", zookeeper::version_agreement, "a znode's version stands for one content";
-    SessionSafety, "Z-SESSION-SAFETY", zookeeper::session_safety, "sessions expire no earlier than they may and then never act";
-    Cas, "Z-CAS", zookeeper::cas, "conditional writes succeed only against the newest version";
-    ReadSessionOrder, "Z-READ-SESSION-ORDER", zookeeper::read_session_order, "the answers to a session never go back";
-    ElectionSafety, "K-ELECTION-SAFETY", quorum::election, "one voter of the metadata quorum leads in an epoch";
-    VoteOnce, "K-VOTE-ONCE", quorum::election, "a voter votes for one candidate in an epoch, whatever happens to it";
-    MetadataStable, "K-COMMITTED-STABLE", quorum::committed, "committed metadata are the same in every log, for good";
-    MetadataComplete, "K-LEADER-COMPLETE", quorum::committed, "a leader of the quorum holds all committed metadata";
-    MetadataMonotonic, "K-HW-MONOTONIC", quorum::committed, "what leaders of the quorum commit only grows";
-    MetadataTruncation, "K-NO-TRUNC-BELOW-HW", quorum::committed, "no voter cuts committed metadata from its log";
-    CommitDurable, "G-COMMIT-DURABLE", groups::commit_durable, "a group finds the positions whose commit was acknowledged";
-    GenerationFence, "G-GENERATION-FENCE", groups::generation_fence, "nothing of an older generation is taken for good";
-    Exclusive, "G-EXCLUSIVE", groups::exclusive, "a partition has one owner in a generation";
-    OverlapBound, "G-OVERLAP-BOUND", groups::overlap_bound, "how long two members process a partition; reported";
-    NoSilentSkip, "G-NO-SILENT-SKIP", groups::no_silent_skip, "no consumer passes a record by without being told";
-    CoordinatorUnique, "G-COORDINATOR-UNIQUE", groups::coordinator_unique, "one coordinator acknowledges commits in a leader epoch";
-    MemberFencing, "G-MEMBER-FENCING-CORRECT", groups::member_fencing, "nobody is removed as silent who was not";
-    GroupNoLoss, "G-NO-LOSS", groups::group_no_loss, "what is committed was read";
-    LagBounded, "M-LAG-BOUNDED", mirrors::lag_bounded, "a mirror is behind by no more than the scenario allows";
-    MirrorNoLoss, "M-NO-LOSS", mirrors::no_loss, "a mirror leaves no acknowledged record out";
-    MirrorOrder, "M-ORDER", mirrors::order, "first copies keep the order of the source";
-    MirrorDuplicateBound, "M-DUPLICATE-BOUND", mirrors::duplicate_bound, "what is copied again lies behind the stored position";
-    MirrorNoLoop, "M-NO-LOOP", mirrors::no_loop, "no record comes back to the cluster where it was written first";
-    CheckpointSafe, "M-CHECKPOINT-SAFE", mirrors::checkpoint_safe, "a group that goes on at its checkpoint passes no record by";
-    CheckpointInLog, "M-CHECKPOINT-IN-LOG", mirrors::checkpoint_safe, "a checkpoint lies within the copy";
-    CheckpointMonotonic, "M-CHECKPOINT-MONOTONIC", mirrors::checkpoint_safe, "a checkpoint goes back only with its group";
-    RereadBound, "M-REREAD-BOUND", mirrors::reread_bound, "a group that goes on at its checkpoint reads little again";
-    OneController, "L-ONE-CONTROLLER", recovery::one_controller, "one active controller, the stored one, acts";
+    OneInflightIsrChange, "C-ONE-INFLIGHT-ISR-CHANGE", metadata::isr_changes, "a leader has at most one ISR change in flight per partition";
+    SuccessMeansStored, "C-SUCCESS-MEANS-STORED", metadata::isr_changes, "a successful ISR change is stored in the metadata";
+    ReloadOnElection, "C-RELOAD-ON-ELECTION", metadata::reload, "a new controller loads all metadata stored before its election";
+    NoElectOutside, "C-NO-ELECT-OUTSIDE", metadata::transitions, "a new leader is elected from the ISR";
+    AtomicBatch, "C-ATOMIC-BATCH", metadata::transitions, "a new leader epoch never restores a replica that had left the ISR";
+    ViewStaleness, "C-VIEW-STALENESS", metadata::converges, "how long brokers serve stale metadata (reported only)";
+    Leadership, "Z-LEADERSHIP", zookeeper::leadership, "each ZooKeeper epoch has at most one leader";
+    Prefix, "Z-PREFIX", zookeeper::prefix, "ZooKeeper servers apply prefixes of the same history";
+    Integrity, "Z-INTEGRITY", zookeeper::integrity, "ZooKeeper servers deliver only proposed transactions";
+    Agreement, "Z-AGREEMENT", zookeeper::agreement, "if two servers each deliver a transaction, one of them delivers both";
+    TotalOrder, "Z-TOTAL-ORDER", zookeeper::total_order, "ZooKeeper servers deliver transactions in the same order";
+    LocalPrimaryOrder, "Z-LOCAL-PRIMARY-ORDER", zookeeper::local_primary_order, "a leader's transactions are delivered in proposal order, without gaps";
+    GlobalPrimaryOrder, "Z-GLOBAL-PRIMARY-ORDER", zookeeper::global_primary_order, "transactions of older epochs are delivered first";
+    PrimaryIntegrity, "Z-PRIMARY-INTEGRITY", zookeeper::primary_integrity, "before it broadcasts, a leader has delivered everything that others delivered in older epochs";
+    LeaderCompleteness, "Z-LEADER-COMPLETENESS", zookeeper::leader_completeness, "a ZooKeeper leader has every committed transaction";
+    EphemeralGone, "Z-EPHEMERAL-GONE", zookeeper::ephemeral_gone, "ephemeral znodes are deleted when their session ends";
+    AckDurable, "Z-ACK-DURABLE", zookeeper::ack_durable, "a transaction that a ZooKeeper server acknowledged survives its crash";
+    CommittedMonotonic, "Z-COMMITTED-MONOTONIC", zookeeper::committed_monotonic, "ZooKeeper's committed log only grows";
+    HonestZxid, "Z-HONEST-ZXID", zookeeper::honest_zxid, "the zxid in a vote matches the server's data tree and log";
+    EpochAfterHistory, "Z-EPOCH-AFTER-HISTORY", zookeeper::epoch_after_history, "a server persists an epoch only after that epoch's history";
+    LegalMessage, "Z-LEGAL-MESSAGE", zookeeper::legal_message, "no Zab message arrives in the wrong protocol phase";
+    ReplicasEqual, "Z-REPLICAS-EQUAL", zookeeper::replicas_equal, "data trees are identical after the same transaction";
+    VersionAgreement, "Z-VERSION-AGREEMENT", zookeeper::version_agreement, "a znode version has the same data on every server";
+    SessionSafety, "Z-SESSION-SAFETY", zookeeper::session_safety, "a session never expires early and never writes after it has expired";
+    Cas, "Z-CAS", zookeeper::cas, "conditional writes succeed only against the latest version";
+    ReadSessionOrder, "Z-READ-SESSION-ORDER", zookeeper::read_session_order, "the zxid seen by a session never decreases";
+    ElectionSafety, "K-ELECTION-SAFETY", quorum::election, "the metadata quorum has at most one leader per epoch";
+    VoteOnce, "K-VOTE-ONCE", quorum::election, "a voter votes for at most one candidate per epoch, even across restarts";
+    MetadataStable, "K-COMMITTED-STABLE", quorum::committed, "committed metadata is identical in every log and never changes";
+    MetadataComplete, "K-LEADER-COMPLETE", quorum::committed, "the quorum leader has all committed metadata";
+    MetadataMonotonic, "K-HW-MONOTONIC", quorum::committed, "the metadata high watermark never decreases";
+    MetadataTruncation, "K-NO-TRUNC-BELOW-HW", quorum::committed, "a voter never truncates committed metadata";
+    CommitDurable, "G-COMMIT-DURABLE", groups::commit_durable, "an acknowledged offset commit is never lost";
+    GenerationFence, "G-GENERATION-FENCE", groups::generation_fence, "a coordinator rejects requests from older generations and removed members";
+    Exclusive, "G-EXCLUSIVE", groups::exclusive, "a partition has at most one owner per generation";
+    OverlapBound, "G-OVERLAP-BOUND", groups::overlap_bound, "how long two members process the same partition (reported only)";
+    NoSilentSkip, "G-NO-SILENT-SKIP", groups::no_silent_skip, "a consumer never skips a record without an offset reset";
+    CoordinatorUnique, "G-COORDINATOR-UNIQUE", groups::coordinator_unique, "only one coordinator acknowledges commits per leader epoch";
+    MemberFencing, "G-MEMBER-FENCING-CORRECT", groups::member_fencing, "a member is never expired before its session timeout";
+    GroupNoLoss, "G-NO-LOSS", groups::group_no_loss, "a group commits only offsets that it has read";
+    LagBounded, "M-LAG-BOUNDED", mirrors::lag_bounded, "mirroring lag stays within the scenario's limit";
+    MirrorNoLoss, "M-NO-LOSS", mirrors::no_loss, "mirroring never skips an acknowledged record";
+    MirrorOrder, "M-ORDER", mirrors::order, "mirrored records keep the source order, ignoring duplicates";
+    MirrorDuplicateBound, "M-DUPLICATE-BOUND", mirrors::duplicate_bound, "only records after the last committed source offset are mirrored twice";
+    MirrorNoLoop, "M-NO-LOOP", mirrors::no_loop, "a record is never mirrored back to its original cluster";
+    CheckpointSafe, "M-CHECKPOINT-SAFE", mirrors::checkpoint_safe, "a group that resumes from its checkpoint skips no records";
+    CheckpointInLog, "M-CHECKPOINT-IN-LOG", mirrors::checkpoint_safe, "a checkpoint never exceeds the remote topic's end offset";
+    CheckpointMonotonic, "M-CHECKPOINT-MONOTONIC", mirrors::checkpoint_safe, "a checkpoint moves back only if the group's offset does";
+    RereadBound, "M-REREAD-BOUND", mirrors::reread_bound, "a group that resumes from its checkpoint re-reads a bounded number of records";
+    OneController, "L-ONE-CONTROLLER", recovery::one_controller, "exactly one controller is active, the one in the metadata";
     AllRegistered, "L-ALL-REGISTERED", recovery::all_registered, "every broker is registered";
     IsrFull, "L-ISR-FULL", recovery::isr_full, "every replica is in the ISR";
-    MetadataConverges, "L-METADATA-CONVERGES", metadata::converges, "every broker serves the stored state of every partition";
-    NoOffline, "L-NO-OFFLINE", recovery::no_offline, "every partition with an electable replica has a leader that acts";
-    IsrChangeResolved, "L-ISR-CHANGE-RESOLVED", metadata::isr_changes, "no ISR change stays under way";
-    FullyReplicated, "L-FULLY-REPLICATED", recovery::fully_replicated, "every replica holds what was committed";
-    WriteResolved, "L-WRITE-RESOLVED", recovery::write_resolved, "every send is answered within delivery.timeout.ms";
-    NoChurn, "L-NO-CHURN", recovery::calm, "after the deadline of recovery nobody is elected";
-    NoSpuriousFencing, "L-NO-SPURIOUS-FENCING", recovery::calm, "no undisturbed broker loses its registration";
-    Produce, "L-PRODUCE", recovery::produce, "every partition acknowledges writes";
-    GroupStable, "L-GROUP-STABLE", groups::group_stable, "groups are stable and every partition is somebody's";
-    Consume, "L-CONSUME", groups::consume, "groups read what was written";
-    MirrorCaughtUp, "L-MM-CAUGHT-UP", mirrors::caught_up, "a mirror catches up when the faults are over";
-    ZkQuorum, "L-ZK-QUORUM", recovery::zk_quorum, "ZooKeeper serves at every server";
+    MetadataConverges, "L-METADATA-CONVERGES", metadata::converges, "every broker serves the current metadata of every partition";
+    NoOffline, "L-NO-OFFLINE", recovery::no_offline, "every partition with an electable replica has an active leader";
+    IsrChangeResolved, "L-ISR-CHANGE-RESOLVED", metadata::isr_changes, "every ISR change eventually completes";
+    FullyReplicated, "L-FULLY-REPLICATED", recovery::fully_replicated, "every replica has all committed records";
+    WriteResolved, "L-WRITE-RESOLVED", recovery::write_resolved, "every send succeeds or fails within delivery.timeout.ms";
+    NoChurn, "L-NO-CHURN", recovery::calm, "no elections occur after the recovery deadline";
+    NoSpuriousFencing, "L-NO-SPURIOUS-FENCING", recovery::calm, "a healthy broker never loses its registration";
+    Produce, "L-PRODUCE", recovery::produce, "every partition accepts writes";
+    GroupStable, "L-GROUP-STABLE", groups::group_stable, "every group is stable and every partition is assigned";
+    Consume, "L-CONSUME", groups::consume, "every group catches up with the acknowledged records";
+    MirrorCaughtUp, "L-MM-CAUGHT-UP", mirrors::caught_up, "mirroring catches up after the faults end";
+    ZkQuorum, "L-ZK-QUORUM", recovery::zk_quorum, "every ZooKeeper server is serving";
 }
 
 impl Law {
@@ -181,38 +181,38 @@ impl fmt::Display for Law {
     }
 }
 
-/// Why something that looks like a breach is allowed: the gate of section 0.4 of the catalogue.
+/// The reason why a violation is allowed: a precondition (section 0.4 of the catalogue) does not hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Permit {
-    /// Nobody answered the write.
+    /// The write used `acks=0`.
     AcksNone,
-    /// The answer rested on the leader's copy alone.
+    /// The write used `acks=1`, so only the leader had it.
     AcksLeader,
     /// A leader from outside the ISR was elected, as configured.
     UncleanElection,
     /// A replica lost its unflushed tail while the ISR was below `min.insync.replicas`.
     LastReplicaStanding,
-    /// An ISR change crossed the restart of a replica that had lost its tail.
+    /// An ISR change raced with the restart of a replica that had lost its unflushed tail.
     IsrChangeAcrossRestart,
-    /// As many replicas lost their tails together as `min.insync.replicas` asks for.
+    /// At least `min.insync.replicas` replicas lost their unflushed tails at the same time.
     LossyRestarts,
-    /// The producer does not number its batches.
+    /// The producer is not idempotent.
     NotIdempotent,
-    /// Consumers of a group process at least once, two of them perhaps at a time.
+    /// Consumer groups process at least once, possibly on two members at a time.
     AtLeastOnce,
     /// ZooKeeper acknowledges before an fsync.
     NoForceSync,
-    /// A leader of an older protocol writes the ISR on what it has heard from the controller.
+    /// Before KIP-497, a leader writes the ISR based on its own, possibly stale, metadata.
     LeaderWritesIsr,
-    /// The scenario says that this law is broken, and looks for others.
+    /// The scenario lists this invariant as a known violation.
     KnownBreach,
-    /// ZooKeeper or the metadata quorum forgot what it had committed, since a server had lost its disk.
+    /// ZooKeeper or the metadata quorum lost committed data because a server lost its disk.
     ForgetfulQuorum,
-    /// Nobody was left who was known to hold everything, and who had led last was elected.
+    /// No replica was known to have all committed records, so the last known leader was elected.
     LastKnownLeader,
     /// A majority of the metadata quorum's voters has lost its disks.
     VotersLost,
-    /// The target of a mirror has lost copies.
+    /// The target cluster of a mirror has lost mirrored records.
     LossyTarget,
     /// After permanent faults, no connected group of servers has a majority of the voters.
     NoSurvivingQuorum,
@@ -246,10 +246,10 @@ impl Permit {
         Self::PermanentlyDegraded,
     ];
 
-    /// The reason in words, with its KIP.
+    /// Returns the reason as text, with its KIP.
     pub fn reason(self) -> &'static str {
         match self {
-            Self::AcksNone => "acks=0 promises nothing",
+            Self::AcksNone => "acks=0 gives no delivery guarantee",
             Self::AcksLeader => "acks=1: acknowledged by the leader alone, lost before it was replicated",
             Self::UncleanElection => {
                 "unclean.leader.election.enable=true and a leader outside the ISR was elected (KIP-106)"
@@ -259,55 +259,60 @@ impl Permit {
                  standing, KIP-966)"
             }
             Self::IsrChangeAcrossRestart => {
-                "known hazard: an ISR change crossed a restart that lost unflushed records (KIP-903)"
+                "known hazard: an ISR change raced with a restart that lost unflushed records (KIP-903)"
             }
-            Self::LossyRestarts => "as many overlapping lossy restarts as min.insync.replicas: beyond what is promised",
+            Self::LossyRestarts => {
+                "min.insync.replicas or more replicas lost unflushed records at the same time, which Kafka does not \
+                 tolerate"
+            }
             Self::AtLeastOnce => {
-                "known hazard: a member cut off from its coordinator went on with a partition that another had been given, for \
-                 longer than session.timeout.ms"
+                "known hazard: a member cut off from its coordinator kept processing a reassigned partition for longer \
+                                 than session.timeout.ms"
             }
-            Self::NotIdempotent => "enable.idempotence=false: a retry may append twice or too late (KIP-98)",
+            Self::NotIdempotent => "enable.idempotence=false: retries may duplicate or reorder records (KIP-98)",
             Self::ForgetfulQuorum => {
-                "known hazard: a ZooKeeper server, or a controller of controller.quorum.voters, that had come back with an empty disk helped \
-                 one to lead that had missed what was committed"
+                "known hazard: a ZooKeeper server or a controller in controller.quorum.voters restarted with an empty \
+                                 disk and helped elect a leader that lacked committed data"
             }
             Self::LastKnownLeader => {
-                "known hazard: no replica was left that had stopped cleanly, and who had led last was elected (KIP-966)"
+                "known hazard: no cleanly stopped replica was left, so the last known leader was elected \
+                 (KIP-966)"
             }
             Self::VotersLost => {
-                "known hazard: half of the metadata quorum's voters or more have lost their disks, or would have by a change that an \
-                 operator asked for: nobody can lead, and no voter can be added or removed any more (KIP-853)"
+                "known hazard: at least half of the metadata quorum's voters have lost their disks, counting any \
+                                 requested voter change; no leader can be elected and no voter can be added or removed (KIP-853)"
             }
             Self::LossyTarget => {
-                "known hazard: the target had lost copies, and a mirror moves no group back there unless it has gone back at the source"
+                "known hazard: the target lost mirrored records, and MirrorMaker 2 rewinds a group only if it \
+                 rewound at the source"
             }
             Self::NoSurvivingQuorum => "a permanent fault left no connected majority of the voters",
             Self::TooFewSurvivingReplicas => {
                 "a permanent fault left a partition with fewer replicas than min.insync.replicas, or with none that is in sync"
             }
             Self::PermanentlyDegraded => "a permanent fault still affects the surviving processes",
-            Self::KnownBreach => "known to be broken, as the scenario says",
-            Self::NoForceSync => "forceSync=no: a ZooKeeper server acknowledges what no fsync has covered",
+            Self::KnownBreach => "the scenario lists this as a known violation",
+            Self::NoForceSync => "forceSync=no: ZooKeeper acknowledges transactions before fsync",
             Self::LeaderWritesIsr => {
-                "known hazard: before inter.broker.protocol.version 2.7-IV2 a leader that has not heard of a broker's end, perhaps its \
-                 own, writes an ISR with it, and no controller refuses (KIP-497)"
+                "known hazard: before inter.broker.protocol.version 2.7-IV2, a leader with stale metadata can write an \
+                                 ISR that includes a dead broker, even itself, and the controller cannot reject it (KIP-497)"
             }
         }
     }
 }
 
-/// A law was broken.
+/// A violation of an invariant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
-    /// Which.
+    /// The violated invariant.
     pub law: Law,
-    /// When it could first be seen.
+    /// The time at which the violation became observable.
     pub at: Instant,
-    /// Who did it; for the laws on finished histories the process whose wait or write it is, or process 0.
+    /// The responsible process. For checks at the end of a run, the process that waited or wrote, or process 0.
     pub process: ProcessId,
-    /// What happened.
+    /// Description of the violation.
     pub what: String,
-    /// What the judge knew at that moment.
+    /// The relevant state at that time.
     pub state: String,
 }
 
@@ -320,45 +325,45 @@ impl fmt::Display for Violation {
 /// A liveness condition that does not hold now.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unmet {
-    /// Whose.
+    /// The liveness invariant.
     pub law: Law,
-    /// The oldest unmet wait: who waits for what.
+    /// Description of its oldest unmet condition.
     pub what: String,
-    /// Since when.
+    /// The time since which it has been unmet.
     pub since: Instant,
 }
 
-/// What a law came to.
+/// The outcome of an invariant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// It judged something and found nothing wrong.
+    /// Checked at least once, with no violation.
     Held,
-    /// It was broken.
+    /// Violated.
     Broken(Violation),
-    /// Nothing happened that it could judge.
+    /// Nothing happened that it applies to.
     NotExercised,
-    /// What it needs could not be seen.
+    /// Could not be checked, for this reason.
     NotJudged(&'static str),
 }
 
-/// The finding of one law over a run.
+/// The result of one invariant over a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LawReport {
-    /// Which.
+    /// The invariant.
     pub law: Law,
     /// Name in text for people ([`Law::label`]). JSON and stored files use `law.name()`.
     pub name: &'static str,
-    /// Where the rule comes from.
+    /// The source of the invariant.
     pub source: &'static str,
-    /// Facts that it judged.
+    /// Number of checks.
     pub judged: u64,
-    /// Breaches that the setting permits.
+    /// Number of violations that the configuration allows.
     pub permitted: u64,
-    /// Why they are permitted, one line a reason, with its count; and what the law measured.
+    /// One line per reason for allowed violations, with its count, followed by any measurement.
     pub notes: Vec<String>,
-    /// What came of it.
+    /// The outcome.
     pub outcome: Outcome,
-    /// For liveness laws: the longest wait within the quiet phase, at the resolution of the calls of `Judge::unmet`.
+    /// For liveness invariants, the longest wait in the recovery phase, sampled at each call of `Judge::unmet`.
     pub longest_wait: Option<Span>,
 }
 
@@ -371,25 +376,26 @@ struct Tally {
     longest_wait: Option<Span>,
     figure: Option<String>,
     known: bool,
-    /// Why the law cannot be judged at all.
+    /// The reason why the available observations cannot check this invariant.
     blind: Option<&'static str>,
 }
 
-/// The tallies of all laws.
+/// The running results of all invariants.
 #[derive(Clone, Debug)]
 pub(super) struct Ledger {
     tallies: Vec<Tally>,
     first: Option<Law>,
-    /// What ZooKeeper has forgotten of what it had committed.
+    /// The kind of committed transactions that ZooKeeper has lost, if any.
     forgotten: Option<Forgotten>,
-    /// Whether nobody can ever lead the metadata quorum again.
+    /// Whether the metadata quorum can never elect a leader again.
     is_leaderless: bool,
     /// Consequence of permanent faults that excuses liveness violations.
     waiver: Option<Permit>,
 }
 
 impl Ledger {
-    /// Breaches of the laws in `known` are counted and fail nothing. Those that need more than there is to see are not judged.
+    /// Creates empty results. Violations of the invariants in `known` are counted but allowed. Invariants that need
+    /// unavailable observations are not checked.
     pub(super) fn new(known: &[Law], sight: Sight) -> Self {
         let tally = |law: &Law| Tally { known: known.contains(law), blind: law.blind(sight), ..Tally::default() };
         Self {
@@ -401,12 +407,13 @@ impl Ledger {
         }
     }
 
-    /// `law` looked at `facts` more facts.
+    /// Counts `facts` more checks of the invariant.
     pub(super) fn judged(&mut self, law: Law, facts: u64) {
         self.tallies[law as usize].judged += facts;
     }
 
-    /// `law` found a breach. `words` gives what happened and the state; it is asked for the first unpermitted one only.
+    /// Records a violation. `words` returns its description and state, and is called only for the first one that is not
+    /// allowed.
     pub(super) fn breach(
         &mut self,
         law: Law,
@@ -433,12 +440,13 @@ impl Ledger {
         }
     }
 
-    /// Whatever this explains is permitted from now on.
+    /// Records a loss of committed metadata. Violations that it explains are allowed from now on.
     pub(super) fn on_forgotten(&mut self, forgotten: Forgotten) {
         self.forgotten = self.forgotten.max(Some(forgotten));
     }
 
-    /// Whether nobody can ever lead the metadata quorum again. What cannot come back without is permitted as long as that is so.
+    /// Sets whether the metadata quorum can never elect a leader again. While so, violations of invariants that need a
+    /// controller are allowed.
     pub(super) fn set_leaderless(&mut self, is_leaderless: bool) {
         self.is_leaderless = is_leaderless;
     }
@@ -448,22 +456,22 @@ impl Ledger {
         self.waiver = waiver;
     }
 
-    /// Whether `law` needs more than there is to see.
+    /// Returns whether the invariant needs observations that are unavailable.
     pub(super) fn is_blind(&self, law: Law) -> bool {
         self.tallies[law as usize].blind.is_some()
     }
 
-    /// `law` could not see what it needs.
+    /// Records why the invariant could not be checked.
     pub(super) fn not_judged(&mut self, law: Law, why: &'static str) {
         self.tallies[law as usize].not_judged = Some(why);
     }
 
-    /// What `law` has measured, in words.
+    /// Sets the invariant's measurement, as text.
     pub(super) fn figure(&mut self, law: Law, words: String) {
         self.tallies[law as usize].figure = Some(words);
     }
 
-    /// A wait of `law` has lasted `wait`.
+    /// Records that a liveness condition has been unmet for `wait`.
     pub(super) fn waited(&mut self, law: Law, wait: Span) {
         let longest = &mut self.tallies[law as usize].longest_wait;
         *longest = (*longest).max(Some(wait));

@@ -1,24 +1,24 @@
-//! The laws that observations of a deployment must obey. A [`Judge`] holds them all and is fed with [`Observed`](crate::observation::Observed) alone, so
-//! that it judges a simulated run and real hosts alike.
+//! The invariants that a deployment must satisfy. A [`Judge`] checks them using only
+//! [`Observed`](crate::observation::Observed) events, so it works for both simulated runs and real hosts.
 //!
-//! | letter | folder | what its laws are about |
+//! | prefix | module | subject |
 //! |---|---|---|
-//! | J | `clients` | what producers and consumers are told |
+//! | J | `clients` | what producers and consumers observe |
 //! | R, I | `replicas` | logs, high watermarks, ISRs; idempotent producers |
-//! | C | `metadata` | the controller, and the states that it stores |
-//! | Z | `zookeeper` | what an ensemble promises |
-//! | K | `quorum` | what the quorum of KRaft mode promises |
+//! | C | `metadata` | the controller and the stored metadata |
+//! | Z | `zookeeper` | ZooKeeper's guarantees |
+//! | K | `quorum` | the KRaft metadata quorum |
 //! | G | `groups` | consumer groups |
-//! | M | `mirrors` | what a mirror makes of a source's records in another cluster |
-//! | L | `recovery` | what has to be well again once the faults are over |
+//! | M | `mirrors` | MirrorMaker 2 |
+//! | L | `recovery` | liveness after the faults end |
 //!
-//! Those of M are judged by a [`MirrorJudge`] for each flow between clusters, all others by the judge of a cluster.
+//! A [`MirrorJudge`] per flow checks the M invariants; each cluster's checker covers the rest.
 //!
-//! The table of them is in `ledger`, that of laws which are not judged in `not_judged`; each has a file, or shares one with
-//! others on the same thing. Sources stand in the files, as `SOURCE`. What several laws look at is kept once, in `views`.
+//! `ledger` lists the invariants, and `not_judged` the unchecked ones. Each has its own file, or shares one with related
+//! invariants, and cites its origin in `SOURCE`. State that several invariants need is kept in `views`.
 //!
-//! The error table (section 0.3 of the catalogue) is applied by producers: they report a definite failure as `SendFail` and
-//! anything else as `SendUnknown`; neither obliges anybody.
+//! Producers apply the error table (section 0.3 of the catalogue): they report a definite failure as `SendFail` and
+//! an indeterminate one as `SendUnknown`. In neither case must the record be in the log.
 
 mod clients;
 mod facts;

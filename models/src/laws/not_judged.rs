@@ -1,20 +1,31 @@
-//! Laws of the catalogue that are not judged, and what they would need.
+//! Invariants of the catalogue that are not checked, and why.
 
-/// Names of the catalogue, with what is missing. Of the laws on the metadata quorum (K) those on snapshots and on single steps are left
-/// out as a whole.
+/// Ids of unchecked invariants, each with what checking it would need. The metadata quorum (K) invariants on snapshots
+/// and on single steps are not listed.
 pub const NOT_JUDGED: &[(&str, &str)] = &[
     ("J-PRECOMMITTED-READ", "transactions"),
     ("J-CYCLE", "transactions"),
-    ("J-INT-POLL-SKIP", "operations of several polls: here each poll is one, and J-POLL-SKIP compares them"),
-    ("J-INT-NONMONOTONIC-POLL", "operations of several polls, as above"),
-    ("J-INT-NONMONOTONIC-SEND", "operations of several sends: here each is one, and J-NONMONOTONIC-SEND compares them"),
-    ("J-INT-SEND-SKIP", "operations of several sends, as above; never a breach"),
-    ("M-NO-REWIND-ACTIVE", "nothing: a coordinator refuses it, and the model's does"),
-    ("M-GAP-REPORTED", "what a worker logs"),
-    ("R-HW-MIN-ISR", "KIP-966"),
+    ("J-INT-POLL-SKIP", "multi-poll operations; here each poll is one operation, and J-POLL-SKIP compares them"),
+    (
+        "J-INT-NONMONOTONIC-POLL",
+        "multi-poll operations; here each poll is one operation, and J-NONMONOTONIC-POLL compares them",
+    ),
+    (
+        "J-INT-NONMONOTONIC-SEND",
+        "multi-send operations; here each send is one operation, and J-NONMONOTONIC-SEND compares them",
+    ),
+    ("J-INT-SEND-SKIP", "multi-send operations; a skipped offset is never a violation"),
+    ("M-NO-REWIND-ACTIVE", "no separate check: the group coordinator rejects offset changes for an active group"),
+    ("M-GAP-REPORTED", "access to the workers' logs"),
+    (
+        "R-HW-MIN-ISR",
+        "a check that is not written yet: simulated brokers follow this rule from Kafka 3.7, and \
+         R-CANDIDATE-COMPLETE checks its effect",
+    ),
     (
         "C-METADATA-LOG-MATCH",
-        "nothing of its own: K-COMMITTED-STABLE compares the voters' logs, L-METADATA-CONVERGES what brokers serve",
+        "no separate check: K-COMMITTED-STABLE compares the voters' logs, and L-METADATA-CONVERGES the brokers' \
+         metadata",
     ),
     ("T-ATOMICITY", "transactions"),
     ("T-OUTCOME", "transactions"),
@@ -23,22 +34,22 @@ pub const NOT_JUDGED: &[(&str, &str)] = &[
     ("T-NO-ORPHAN", "transactions"),
     ("T-LSO-PROGRESS", "transactions"),
     ("T-READ-BELOW-LSO", "transactions"),
-    ("L-REASSIGNMENT-DONE", "an observation of reassignments"),
+    ("L-REASSIGNMENT-DONE", "observations of partition reassignments"),
     ("L-TXN-RESOLVED", "transactions"),
-    ("L-KRAFT-LEADER", "nothing of its own: L-ONE-CONTROLLER waits for the leader of the metadata quorum"),
-    ("L-NOT-STUCK-PROSPECTIVE", "an observation of votes that are asked for in advance (KIP-996)"),
-    ("L-NO-DEADLOCK", "a view into the queues of processes; a stuck controller or broker shows in the other L- laws"),
-    ("S-COST-OF-RETRY", "a count of requests, which are not observed"),
-    ("S-MIRROR-LAG", "a figure of its own: the lag of each second is part of a run's output"),
-    ("S-RPO-RECORDS", "a figure of its own: `sim dr` measures it"),
-    ("S-RPO-TIME", "a figure of its own, as above"),
-    ("S-RPO-GROUP", "a figure of its own, as above"),
-    ("S-RTO", "a figure of its own, as above"),
-    ("S-FAILBACK", "a figure of its own, as above"),
+    ("L-KRAFT-LEADER", "no separate check: L-ONE-CONTROLLER requires a leader of the metadata quorum"),
+    ("L-NOT-STUCK-PROSPECTIVE", "observations of pre-votes (KIP-996)"),
+    ("L-NO-DEADLOCK", "access to the processes' queues; a stuck controller or broker violates other L- invariants"),
+    ("S-COST-OF-RETRY", "request counts, which are not observed"),
+    ("S-MIRROR-LAG", "no separate check: a run's output includes the lag for every second"),
+    ("S-RPO-RECORDS", "no separate check: `sim dr` measures it"),
+    ("S-RPO-TIME", "no separate check: `sim dr` measures it"),
+    ("S-RPO-GROUP", "no separate check: `sim dr` measures it"),
+    ("S-RTO", "no separate check: `sim dr` measures it"),
+    ("S-FAILBACK", "no separate check: `sim dr` measures it"),
 ];
 
 #[test]
-fn nothing_is_both_judged_and_not() {
+fn no_invariant_is_both_checked_and_unchecked() {
     use super::Law;
     for (name, needs) in NOT_JUDGED {
         assert!(Law::ALL.iter().all(|law| law.name() != *name) && !needs.is_empty(), "{name}");

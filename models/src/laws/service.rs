@@ -1,81 +1,82 @@
-//! Service levels: numbers, not promises (section 10 of the catalogue). A scenario may bound them with its expectations.
+//! Service metrics (section 10 of the catalogue). They are not invariants, but a scenario's expectations can set
+//! limits.
 
 use crate::laws::facts::Facts;
 use crate::laws::views::store::StoreSummary;
 use crate::time::{Instant, Span};
 
-/// What a run came to, from the end of start-up on.
+/// Metrics of a run, excluding the warm-up.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ServiceLevels {
-    /// Partitions, those of the brokers' own topics included.
+    /// Number of partitions, including those of internal topics.
     pub partitions: u64,
     /// Partitions that producers write to.
     pub written: u64,
-    /// S-DETECT: from the first fault to the first reaction to it; `None` without a fault or a reaction.
+    /// S-DETECT: time from the first fault to the first reaction; `None` without a fault or a reaction.
     pub detect: Option<Span>,
-    /// S-FAILOVER-TIME: changes of a partition's leader after which it acknowledged again.
+    /// S-FAILOVER-TIME: leader changes after which the partition accepted writes again.
     pub failovers: u64,
-    /// Changes after which it never did.
+    /// Leader changes after which it never did.
     pub never_recovered: u64,
-    /// From the last acknowledgement before a change to the first after it: median.
+    /// Median failover time: from the last acknowledgement before a leader change to the first one after it.
     pub failover_p50: Span,
-    /// 99th percentile.
+    /// 99th percentile of the failover time.
     pub failover_p99: Span,
-    /// Maximum.
+    /// Maximum failover time.
     pub failover_max: Span,
-    /// S-UNAVAILABILITY: the longest time in all for which one partition acknowledged nothing for much longer than the
-    /// workload pauses, until the producers stop.
+    /// S-UNAVAILABILITY: the highest total unavailability of any partition. A gap between acknowledgements counts if it
+    /// is much longer than the send interval and the producers have not stopped.
     pub unavailable_max: Span,
-    /// That of all partitions together.
+    /// Unavailability summed over all partitions.
     pub unavailable_sum: Span,
-    /// S-REPL-LAG: the oldest record that a follower took, since its leader had appended it.
+    /// S-REPL-LAG: the longest time from a leader's append to a follower's.
     pub replication_lag: Span,
-    /// S-UNDER-REPLICATED: time that partitions spent with an ISR below their replication factor, all together.
+    /// S-UNDER-REPLICATED: time with an ISR smaller than the replication factor, summed over partitions.
     pub under_replicated: Span,
-    /// With an ISR below `min.insync.replicas`.
+    /// Time with an ISR below `min.insync.replicas`, summed over partitions.
     pub under_min_isr: Span,
-    /// S-STALE-READ: the oldest acknowledged record that a consumer read on to, since its acknowledgement.
+    /// S-STALE-READ: the longest time from a record's acknowledgement until a running consumer read it.
     pub stale_read_max: Span,
-    /// 99th percentile over polls.
+    /// 99th percentile of that time, over polls.
     pub stale_read_p99: Span,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Partition {
-    /// Whether producers write to it. Silence of a topic of the brokers' own says nothing.
+    /// Whether producers write to it. False for internal topics.
     written: bool,
     /// The last acknowledgement.
     acknowledged: Option<Instant>,
     unavailable: Span,
-    /// The last acknowledgement before a change of the leader, until there is another by the new one.
+    /// The last acknowledgement before a leader change, until the new leader acknowledges a write.
     changed: Option<Instant>,
-    /// The new leader has begun.
+    /// Whether the new leader has taken over.
     acting: bool,
 }
 
-/// Measures them.
+/// Collects the service metrics.
 #[derive(Clone, Debug)]
 pub(super) struct Service {
     start: Instant,
-    /// A longer pause between acknowledgements is unavailability.
+    /// Longest gap between acknowledgements that does not count as unavailability.
     patience: Span,
     partitions: Vec<Partition>,
-    /// Since when anybody sends.
+    /// Time of the first send.
     begun: Option<Instant>,
-    /// Since when nobody sends any more.
+    /// The time at which the producers stopped.
     stopped: Option<Instant>,
     failovers: Vec<Span>,
     first_fault: Option<Instant>,
     detect: Option<Span>,
     replication_lag: Span,
-    /// Partitions below their replication factor and below `min.insync.replicas`, since this moment.
+    /// Numbers of under-replicated and under-min-ISR partitions, and the time up to which they are accounted for.
     counted: (u64, u64, Instant),
     under_replicated: Span,
     under_min_isr: Span,
 }
 
 impl Service {
-    /// Measures from the end of the start-up on.
+    /// Creates a collector that measures from the end of the warm-up.
     pub(super) fn new(facts: &Facts) -> Self {
         let start = facts.start;
         let partitions = facts.partitions.iter().map(|facts| !facts.partition.topic.is_internal());
@@ -95,12 +96,12 @@ impl Service {
         }
     }
 
-    /// A producer sends: before the first does, silence is no outage.
+    /// Records a send. Time before the first send is not an outage.
     pub(super) fn on_send(&mut self, at: Instant) {
         self.begun.get_or_insert(at);
     }
 
-    /// A partition acknowledged a record.
+    /// Records an acknowledgement.
     pub(super) fn on_ack(&mut self, partition: usize, at: Instant) {
         let silence = self.silence(&self.partitions[partition], at);
         let partition = &mut self.partitions[partition];
@@ -116,12 +117,12 @@ impl Service {
         }
     }
 
-    /// Nobody sends any more: from now on silence is no outage.
+    /// Records that the producers stopped. Later gaps are not outages.
     pub(super) fn producers_stop(&mut self, at: Instant) {
         self.stopped.get_or_insert(at);
     }
 
-    /// For how long a partition has now kept its producers waiting; zero if that is no longer than the workload pauses.
+    /// Returns the current gap since the partition's last acknowledgement, or zero if it is normal for the workload.
     fn silence(&self, partition: &Partition, now: Instant) -> Span {
         let Some(begun) = self.begun else { return Span::ZERO };
         let until = self.stopped.map_or(now, |stopped| stopped.min(now));
@@ -129,7 +130,7 @@ impl Service {
         if partition.written && gap > self.patience { gap } else { Span::ZERO }
     }
 
-    /// The stored leader of a partition changed.
+    /// Records a change of a partition's stored leader.
     pub(super) fn on_leader_change(&mut self, partition: usize, at: Instant) {
         if at >= self.start {
             let partition = &mut self.partitions[partition];
@@ -138,44 +139,44 @@ impl Service {
         }
     }
 
-    /// A leader began.
+    /// Records that a new leader took over.
     pub(super) fn on_leader_begin(&mut self, partition: usize) {
         self.partitions[partition].acting = true;
     }
 
-    /// A follower took a record that its leader had appended at `appended`.
+    /// Records that a follower replicated a record that its leader appended at `appended`.
     pub(super) fn on_replicated(&mut self, appended: Instant, at: Instant) {
         if appended >= self.start {
             self.replication_lag = self.replication_lag.max(at - appended);
         }
     }
 
-    /// A fault begins.
+    /// Records the start of a fault.
     pub(super) fn on_fault(&mut self, at: Instant) {
         self.first_fault.get_or_insert(at);
     }
 
-    /// Somebody reacts to something: a session is let go, an ISR shrinks, a leader or a server steps down.
+    /// Records a reaction to a fault: a session expires, an ISR changes, or a leader or server steps down.
     pub(super) fn on_reaction(&mut self, at: Instant) {
         if let Some(first) = self.first_fault {
             self.detect.get_or_insert(at - first);
         }
     }
 
-    /// The store says something else of a partition.
+    /// Updates the partition counts after a stored state changed.
     pub(super) fn on_store(&mut self, store: &StoreSummary, at: Instant) {
         self.count_to(at);
         (self.counted.0, self.counted.1) = (store.under_replicated, store.under_min_isr);
     }
 
-    /// What it has come to by `now`; stale reads are measured by J-REALTIME-LAG.
+    /// Returns the metrics up to `now`. J-REALTIME-LAG measures the stale reads.
     pub(super) fn levels(&self, now: Instant, (stale_read_max, stale_read_p99): (Span, Span)) -> ServiceLevels {
         let mut counted = self.clone();
         counted.count_to(now);
         counted.failovers.sort_unstable();
         let rank = |percent: usize| counted.failovers.get((counted.failovers.len() * percent).div_ceil(100).max(1) - 1);
         let unavailable = |partition: &Partition| partition.unavailable + self.silence(partition, now);
-        // Where the leader changed just before the end, nothing was due yet.
+        // A leader change just before the end has not caused an outage yet.
         let is_lost = |partition: &&Partition| partition.changed.is_some() && self.silence(partition, now) > Span::ZERO;
         ServiceLevels {
             partitions: self.partitions.len() as u64,
@@ -208,7 +209,7 @@ impl Service {
 const INTERVALS: u64 = 3; // As for L-PRODUCE: one send may meet a leader change, and a batch may linger.
 
 #[test]
-fn figures_are_those_of_the_moment() {
+fn metrics_cover_the_run_up_to_the_given_time() {
     use crate::id::{Topic, TopicPartition};
 
     let at = |s| Instant::ZERO + Span::from_secs(s);
@@ -219,7 +220,7 @@ fn figures_are_those_of_the_moment() {
     let interval = Some(Span::from_secs(1));
     let facts = Facts { partitions: partitions.into(), start: at(10), produce_interval: interval, ..facts };
     let mut service = Service::new(&facts);
-    assert_eq!(service.levels(at(20), (Span::ZERO, Span::ZERO)).unavailable_sum, Span::ZERO, "nobody has written yet");
+    assert_eq!(service.levels(at(20), (Span::ZERO, Span::ZERO)).unavailable_sum, Span::ZERO, "nothing was sent yet");
     service.on_send(at(9));
     [9, 11, 13].iter().for_each(|s| service.on_ack(0, at(*s)));
     service.on_reaction(at(13));
@@ -227,7 +228,7 @@ fn figures_are_those_of_the_moment() {
     service.on_reaction(at(16));
     service.on_reaction(at(17));
     service.on_leader_change(0, at(17));
-    service.on_ack(0, at(18)); // By the old leader still.
+    service.on_ack(0, at(18)); // Still from the old leader.
     service.on_leader_begin(0);
     service.on_ack(0, at(23));
     service.on_replicated(at(9), at(30));
@@ -239,12 +240,12 @@ fn figures_are_those_of_the_moment() {
     let levels = service.levels(at(25), (Span::ZERO, Span::ZERO));
     assert_eq!(levels.detect.map(seconds), Some(2));
     assert_eq!((levels.failovers, levels.never_recovered, seconds(levels.failover_p50)), (1, 0, 10));
-    // Partition 0 paused from 13 to 18 and to 23, partition 1 never acknowledged.
+    // Partition 0 had gaps from 13 to 18 and from 18 to 23; partition 1 never acknowledged.
     assert_eq!((seconds(levels.unavailable_max), seconds(levels.unavailable_sum)), (15, 25));
     assert_eq!((seconds(levels.under_replicated), seconds(levels.under_min_isr)), (8, 4));
     assert_eq!(seconds(levels.replication_lag), 2);
 
-    // From 25 on nobody waits for anything.
+    // The producers stop at 25, so later gaps do not count.
     service.producers_stop(at(25));
     service.on_ack(0, at(60));
     service.on_leader_change(0, at(61));

@@ -1,56 +1,56 @@
-//! What a source of observations can see, and what each law needs to see.
+//! The kinds of observation that a source provides, and those that each invariant needs.
 
 use bitflags::bitflags;
 
 use super::ledger::Law;
 
 bitflags! {
-    /// Families of observations. A simulated run shows all of them; of a real cluster often only clients and znodes tell.
+    /// Kinds of observation. A simulated run provides all of them; a real cluster often only clients and znodes.
     ///
-    /// A law that needs more than there is to see is reported as not judged, instead of taking silence for a breach.
+    /// An invariant that needs unavailable observations is reported as not checked rather than as violated.
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]
     pub struct Sight: u16 {
-        /// What producers and consumers sent, read and were told.
+        /// Sends, polls and responses at producers and consumers.
         const CLIENTS = 1;
-        /// What members of groups and their coordinators do.
+        /// Events at group members and coordinators.
         const GROUPS = 1 << 1;
-        /// Znodes as somebody reads them, perhaps not every version.
+        /// Sampled znodes, possibly not every version.
         const ZNODES = 1 << 2;
-        /// Every change of znodes, in order.
+        /// Every znode change, in order.
         const TRANSACTIONS = 1 << 3;
-        /// What ZooKeeper servers do among themselves.
+        /// Protocol events between ZooKeeper servers.
         const ENSEMBLE = 1 << 4;
-        /// What brokers say of themselves: who is the controller, what metadata they serve.
+        /// State that brokers report: the active controller and the metadata that they serve.
         const BROKERS = 1 << 5;
-        /// The logs of replicas, and their high watermarks.
+        /// Replica logs and high watermarks.
         const REPLICAS = 1 << 6;
-        /// Starts, ends and crashes of processes.
+        /// Process starts, exits and crashes.
         const PROCESSES = 1 << 7;
-        /// The role of each ZooKeeper server, as the server says.
+        /// The role that each ZooKeeper server reports.
         const ROLES = 1 << 8;
     }
 }
 
 impl Sight {
-    /// What is missing of `needs`, in words; `None` if nothing is.
+    /// Describes the first part of `needs` that is missing, if any.
     fn lacks(self, needs: Self) -> Option<&'static str> {
         let missing = needs.difference(self).iter().next()?;
         Some(match missing {
-            Self::CLIENTS => "nobody told what clients did",
-            Self::GROUPS => "nobody told what groups did",
-            Self::ZNODES => "nobody read the znodes",
-            Self::TRANSACTIONS => "nobody told of every change of the znodes",
-            Self::ENSEMBLE => "nobody told what ZooKeeper servers did",
-            Self::BROKERS => "nobody told what brokers said of themselves",
-            Self::REPLICAS => "nobody told of the replicas' logs",
-            Self::ROLES => "nobody asked ZooKeeper servers for their roles",
-            _ => "nobody told when processes started and ended",
+            Self::CLIENTS => "clients were not observed",
+            Self::GROUPS => "consumer groups were not observed",
+            Self::ZNODES => "znodes were not read",
+            Self::TRANSACTIONS => "not every znode change was observed",
+            Self::ENSEMBLE => "ZooKeeper's internal protocol was not observed",
+            Self::BROKERS => "the brokers' state was not observed",
+            Self::REPLICAS => "replica logs were not observed",
+            Self::ROLES => "ZooKeeper server roles were not observed",
+            _ => "process starts and exits were not observed",
         })
     }
 }
 
 impl Law {
-    /// What has to be seen to judge it: what laws of its letter look at, unless it is content with less.
+    /// Returns the observations that the invariant needs. The default depends on the prefix of its id.
     fn needs(self) -> Sight {
         match self {
             Self::LeaderInIsr | Self::IsrSubsetReplicas | Self::IsrFull => Sight::ZNODES,
@@ -71,7 +71,7 @@ impl Law {
         }
     }
 
-    /// Why it cannot be judged with that sight; `None` if it can.
+    /// Returns why the invariant cannot be checked with these observations, or `None` if it can.
     pub(super) fn blind(self, sight: Sight) -> Option<&'static str> {
         sight.lacks(self.needs())
     }

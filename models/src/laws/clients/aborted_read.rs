@@ -1,4 +1,4 @@
-//! J-G1A: nobody reads a record whose writer was told for certain that it was not written.
+//! J-G1A: a record whose send definitely failed is never read.
 
 use crate::id::ValueId;
 use crate::laws::ledger::{Law, Ledger};
@@ -6,11 +6,11 @@ use crate::laws::views::Views;
 
 pub(in crate::laws) const SOURCE: &str = "Jepsen tests/kafka, G1a";
 
-/// Judges a value that is known to have been read or to have failed, whichever came later.
+/// Checks a value after it was read or its send failed. `both` is true if both have happened.
 pub(in crate::laws) fn judge(partition: usize, id: ValueId, both: bool, views: Views<'_>, ledger: &mut Ledger) {
     if both {
         ledger.breach(Law::AbortedRead, None, views.at, views.process, || {
-            let what = format!("{id} of {} was read, although its writer failed", views.roster.name(partition));
+            let what = format!("{id} in {} was read although its send failed", views.roster.name(partition));
             (what, views.partition_state(partition))
         });
     }

@@ -1,5 +1,5 @@
-//! J-ACK-STABLE, R-NO-GLOBAL-LOSS, and I-NO-DUPLICATES as to acknowledged records: what was acknowledged at an offset stands
-//! there in the committed log, or at least in a leader's, and some replica holds it.
+//! J-ACK-STABLE, R-NO-GLOBAL-LOSS, and I-NO-DUPLICATES for acknowledged records: a record is at its acknowledged offset
+//! in the committed log, or at least in a leader's log, and some replica has it.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
@@ -7,7 +7,7 @@ use crate::laws::views::records::Records;
 
 pub(in crate::laws) const SOURCE: &str = "Vanlightly/kafka-tlaplus, ConsistentRead and NoCommittedRecordLostGlobally";
 
-/// Judges the finished history of a partition.
+/// Checks a partition's complete history.
 pub(in crate::laws) fn finish(partition: usize, records: &Records, views: Views<'_>, ledger: &mut Ledger) {
     let committed = views.logs.committed(partition);
     for (id, value, ack) in records.acknowledged() {
@@ -18,9 +18,9 @@ pub(in crate::laws) fn finish(partition: usize, records: &Records, views: Views<
             || (offset >= committed.true_hw() && views.leaders.reigning(partition).any(|(broker, _)| holds(broker)));
         let survives = (0..views.roster.brokers.len()).any(holds);
         let laws = [
-            (Law::AckStable, true, is_stable, "does not stand there"),
+            (Law::AckStable, true, is_stable, "is no longer at that offset"),
             (Law::NoGlobalLoss, true, survives, "is on no replica"),
-            (Law::ExactlyOnce, value.idempotent, is_committed, "is not committed there"),
+            (Law::ExactlyOnce, value.idempotent, is_committed, "is not committed at that offset"),
         ];
         for (law, concerned, holds, how) in laws {
             ledger.judged(law, u64::from(concerned));

@@ -1,11 +1,11 @@
-//! J-CONSUME-COUNT: how often consumers get what they had before. Repetitions are legal after a rebalance or a reset, so that
-//! they are counted and reported.
+//! J-CONSUME-COUNT: how often a consumer re-reads records. Re-reads are legal after a rebalance or an offset reset, so
+//! they are only counted and reported.
 
 use crate::laws::ledger::{Law, Ledger};
 
 pub(in crate::laws) const SOURCE: &str = "Jepsen tests/kafka, consume-counts";
 
-/// Records that consumers got.
+/// Counts of records read and re-read.
 #[derive(Clone, Copy, Debug, Default)]
 pub(in crate::laws) struct ConsumeCount {
     read: u64,
@@ -13,17 +13,16 @@ pub(in crate::laws) struct ConsumeCount {
 }
 
 impl ConsumeCount {
-    /// A consumer got the records of `base_offset..end`; in this life it had read below `furthest` before.
+    /// Counts a poll of `base_offset..end`. This incarnation of the consumer had already read up to `furthest`.
     pub(in crate::laws) fn on_poll(&mut self, (base_offset, end): (u64, u64), furthest: u64) {
         self.read += end - base_offset;
         self.again += end.min(furthest).saturating_sub(base_offset);
     }
 
-    /// Writes the figures into the law's report.
+    /// Adds the counts to the invariant's report.
     pub(in crate::laws) fn finish(&self, ledger: &mut Ledger) {
         ledger.judged(Law::ConsumeCount, self.read);
         let Self { read, again } = self;
-        ledger
-            .figure(Law::ConsumeCount, format!("{read} records were read, {again} of them again by the same consumer"));
+        ledger.figure(Law::ConsumeCount, format!("records read: {read}; re-read by the same consumer: {again}"));
     }
 }

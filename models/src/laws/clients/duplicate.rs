@@ -1,4 +1,4 @@
-//! J-DUPLICATE: a value stands at one offset of its partition only.
+//! J-DUPLICATE: a value appears at only one offset of its partition.
 
 use crate::id::ValueId;
 use crate::laws::ledger::{Law, Ledger, Permit};
@@ -7,7 +7,7 @@ use crate::laws::views::records::Placement;
 
 pub(in crate::laws) const SOURCE: &str = "Jepsen tests/kafka, duplicate; KIP-98";
 
-/// Judges that `value` was seen at `offset`. The caller counts.
+/// Checks a sighting of `value` at `offset`. The caller counts the check.
 pub(in crate::laws) fn judge(
     partition: usize,
     (value, offset): (ValueId, u64),
@@ -22,6 +22,9 @@ pub(in crate::laws) fn judge(
     };
     ledger.breach(Law::Duplicate, permit, views.at, views.process, || {
         let name = views.roster.name(partition);
-        (format!("{value} of {name} stands at offsets {elsewhere} and {offset}"), views.partition_state(partition))
+        (
+            format!("{value} is duplicated in {name}, at offsets {elsewhere} and {offset}"),
+            views.partition_state(partition),
+        )
     });
 }

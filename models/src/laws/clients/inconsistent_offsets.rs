@@ -1,4 +1,4 @@
-//! J-INCONSISTENT-OFFSETS: an offset never stands for two values, whoever polled them or had them acknowledged.
+//! J-INCONSISTENT-OFFSETS: polls and acknowledgements never show two different values at the same offset.
 
 use crate::id::ValueId;
 use crate::laws::ledger::{Law, Ledger, Permit};
@@ -9,7 +9,7 @@ use crate::laws::views::records::Witness;
 
 pub(in crate::laws) const SOURCE: &str = "Jepsen tests/kafka, inconsistent-offsets";
 
-/// Judges that `now` was seen at `offset`. The caller counts.
+/// Checks a sighting of `now` at `offset`. The caller counts the check.
 pub(in crate::laws) fn judge(
     partition: usize,
     now: Standing,
@@ -19,18 +19,18 @@ pub(in crate::laws) fn judge(
     ledger: &mut Ledger,
 ) {
     let Some(before) = placement.before.filter(|before| before.value != now.value) else { return };
-    // A copy of the leader alone promises nothing, unless it was seen below a high watermark.
+    // A record that only the leader has is not guaranteed, unless it was seen below a high watermark.
     let committed = views.logs.committed(partition).value(offset);
     let single = |witness: Standing| witness.by == Witness::Leader && committed != Some(witness.value);
     let permit =
         if single(before) || single(now) { Some(Permit::AcksLeader) } else { views.gate.log(partition, offset) };
     ledger.breach(Law::InconsistentOffsets, permit, views.at, views.process, || {
         let (first, second): (ValueId, ValueId) = (before.value, now.value);
-        let what = format!("offset {offset} of {} was {first} and is {second} now", views.roster.name(partition));
+        let what = format!("offset {offset} of {} changed from {first} to {second}", views.roster.name(partition));
         (
             what,
             format!(
-                "first told by {}, now by {}; {}",
+                "first seen in {}, now in {}; {}",
                 before.by.words(),
                 now.by.words(),
                 views.partition_state(partition)

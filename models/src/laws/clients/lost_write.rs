@@ -1,17 +1,17 @@
-//! J-LOST-WRITE: an acknowledged value below an offset that was read is itself read, unless retention deleted it first or no
-//! reader was to begin so early.
+//! J-LOST-WRITE: consumers never skip an acknowledged record, unless retention deleted it first or every consumer
+//! started at a later offset.
 //!
-//! With unclean elections allowed, what was acknowledged in an older leader epoch than that of such an election is not promised,
-//! as far as the elected leader did not have it; what is acknowledged from that epoch on is (KIP-106, KIP-101). The time of the
-//! acknowledgement is no measure: a deposed leader that has heard of nothing, with an ISR of its own, still gives some.
+//! If unclean elections are enabled, a record acknowledged in a leader epoch before such an election may be lost if the
+//! elected leader did not have it. Records acknowledged from that epoch on are guaranteed (KIP-106, KIP-101). Epochs
+//! are compared, not times, because a deposed leader with a stale ISR can still acknowledge writes.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
 use crate::laws::views::records::Records;
 
-pub(in crate::laws) const SOURCE: &str = "Jepsen tests/kafka, lost-write; gate: KIP-106, KIP-903, KIP-966";
+pub(in crate::laws) const SOURCE: &str = "Jepsen tests/kafka, lost-write; precondition: KIP-106, KIP-903, KIP-966";
 
-/// Judges the finished history of a partition. A value whose offset nobody told is left to J-UNSEEN.
+/// Checks a partition's complete history. Values with an unknown offset are left to J-UNSEEN.
 pub(in crate::laws) fn judge(partition: usize, records: &Records, views: Views<'_>, ledger: &mut Ledger) {
     for (id, value, ack) in records.acknowledged() {
         let Some(offset) = ack.offset.filter(|offset| *offset < records.read_to) else { continue };
@@ -25,7 +25,7 @@ pub(in crate::laws) fn judge(partition: usize, records: &Records, views: Views<'
         ledger.breach(Law::LostWrite, permit, views.at, ack.by, || {
             let name = views.roster.name(partition);
             let what =
-                format!("{id} of {name}, acknowledged at offset {offset} at {}, was never read", views.moment(ack.at));
+                format!("{id}, acknowledged at offset {offset} of {name} at {}, was never read", views.moment(ack.at));
             (what, format!("read up to offset {}; {}", records.read_to, views.partition_state(partition)))
         });
     }

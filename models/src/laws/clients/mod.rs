@@ -1,4 +1,4 @@
-//! Laws on what producers and consumers are told.
+//! Invariants on what producers and consumers observe.
 
 pub(super) mod aborted_read;
 pub(super) mod ack_stable;

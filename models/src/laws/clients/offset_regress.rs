@@ -1,13 +1,13 @@
-//! J-OFFSET-REGRESS: the end of a log that a leader names is not below one that was named before, nor below what was polled or
-//! acknowledged by all in-sync replicas. A leader that has been replaced may not know better and is not judged; a new one that
-//! has not reached the start of its epoch has to say that it cannot tell.
+//! J-OFFSET-REGRESS: the end offset that a leader reports is never below an earlier one, or below a record that was
+//! polled or acknowledged with `acks=all`. A deposed leader may be stale and is not checked. A new leader whose high
+//! watermark has not reached the start of its epoch must return an error.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
 
 pub(in crate::laws) const SOURCE: &str = "KIP-207";
 
-/// The largest end that was named, by partition.
+/// The highest end offset reported so far, by partition.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct OffsetRegress {
     ends: Vec<u64>,
@@ -18,7 +18,8 @@ impl OffsetRegress {
         Self { ends: vec![0; partitions] }
     }
 
-    /// Judges the answer of a leader of `epoch`; below `known` consumers have read, or all in-sync replicas acknowledged.
+    /// Checks an end offset reported by the leader of `epoch`. Records below `known` were read or acknowledged with
+    /// `acks=all`.
     pub(in crate::laws) fn on_answer(
         &mut self,
         partition: usize,
@@ -36,8 +37,10 @@ impl OffsetRegress {
         if offset < floor {
             ledger.breach(Law::OffsetRegress, views.gate.log(partition, offset), views.at, views.process, || {
                 let name = views.roster.name(partition);
-                let what =
-                    format!("a client was told that {name} ends at {offset}; {floor} was named, read or acknowledged");
+                let what = format!(
+                    "the end offset of {name} went back to {offset} after {floor} had been reported, read or \
+                         acknowledged"
+                );
                 (what, views.partition_state(partition))
             });
         }

@@ -1,4 +1,4 @@
-//! J-PHANTOM: a poll returns nothing that nobody sent.
+//! J-PHANTOM: a poll returns only records that were sent.
 
 use crate::id::ValueId;
 use crate::laws::ledger::{Law, Ledger};
@@ -7,7 +7,7 @@ use crate::laws::views::records::Value;
 
 pub(in crate::laws) const SOURCE: &str = "own; Jepsen's version log presumes it";
 
-/// Judges that `id` was polled at `offset`. The caller counts.
+/// Checks a poll of `id` at `offset`. The caller counts the check.
 pub(in crate::laws) fn judge(
     partition: usize,
     (id, offset): (ValueId, u64),

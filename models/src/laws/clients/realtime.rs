@@ -1,8 +1,9 @@
-//! J-REALTIME-ORDER and J-REALTIME-LAG: what is sent after another record was acknowledged stands behind it; and how long ago
-//! the records that a consumer gets were acknowledged.
+//! J-REALTIME-ORDER: a record sent after another was acknowledged gets a higher offset. J-REALTIME-LAG: the time from
+//! acknowledgement to consumption.
 //!
-//! When a poll began is not observed. The lag is therefore an upper bound of a poll's staleness: from the acknowledgement of
-//! the first record that a poll returns until the consumer has it. It is reported; a bound is for scenarios to set.
+//! The start of a poll is not observed, so the lag is an upper bound on its staleness: the time from the
+//! acknowledgement of its first record until the consumer receives it. The lag is only reported; scenarios can set a
+//! limit.
 
 use crate::laws::ledger::{Law, Ledger, Permit};
 use crate::laws::views::Views;
@@ -12,7 +13,7 @@ use crate::time::{Instant, Span};
 
 pub(in crate::laws) const SOURCE: &str = "Jepsen tests/kafka, realtime-lag; linearisability of a partition";
 
-/// Judges an acknowledgement.
+/// Checks an acknowledgement.
 pub(in crate::laws) fn on_ack(partition: usize, value: Value, ack: Ack, views: Views<'_>, ledger: &mut Ledger) {
     let Some(offset) = ack.offset else { return };
     ledger.judged(Law::RealtimeOrder, 1);
@@ -26,12 +27,15 @@ pub(in crate::laws) fn on_ack(partition: usize, value: Value, ack: Ack, views: V
     };
     ledger.breach(Law::RealtimeOrder, permit, views.at, views.process, || {
         let (name, floor) = (views.roster.name(partition), value.floor);
-        let what = format!("a record of {name} got offset {offset}; {floor} was acknowledged before it was sent");
+        let what = format!(
+            "a record in {name} got offset {offset}, although offsets up to {floor} were acknowledged before it was \
+             sent"
+        );
         (what, views.partition_state(partition))
     });
 }
 
-/// Lags, counted in buckets that are at most an eighth of their value wide.
+/// Histogram of lags. A bucket is at most an eighth as wide as its value.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct RealtimeLag {
     buckets: Vec<u64>,
@@ -46,7 +50,7 @@ impl Default for RealtimeLag {
 }
 
 impl RealtimeLag {
-    /// A consumer that reads on gets a record.
+    /// Records the lag of a poll whose first record is `first`.
     pub(in crate::laws) fn on_poll(&mut self, first: Value, at: Instant) {
         let lag = first.ack.map_or(Span::ZERO, |ack| at.since(ack.at));
         self.polls += 1;
@@ -54,7 +58,7 @@ impl RealtimeLag {
         self.buckets[bucket(lag.as_ns())] += 1;
     }
 
-    /// The longest lag, and what 99 of 100 polls stayed within; zero without polls.
+    /// Returns the maximum and the p99 lag, or zeros if there were no polls.
     pub(in crate::laws) fn figures(&self) -> (Span, Span) {
         let rank = self.polls - self.polls / 100;
         let mut seen = 0;
@@ -62,23 +66,20 @@ impl RealtimeLag {
             seen += count;
             seen >= rank.max(1)
         });
-        // The lowest bucket is that of records that were read before their producers heard of them.
+        // The lowest bucket holds records that were read before the producer received the acknowledgement.
         let within = within.filter(|index| *index > bucket(0));
         (self.longest, within.map_or(Span::ZERO, |index| Span::from_ns(ceiling(index)).min(self.longest)))
     }
 
-    /// Writes the figures into the law's report.
+    /// Adds the lag to the invariant's report.
     pub(in crate::laws) fn finish(&self, ledger: &mut Ledger) {
         ledger.judged(Law::RealtimeLag, self.polls);
         let (longest, most) = self.figures();
-        ledger.figure(
-            Law::RealtimeLag,
-            format!("records were read at most {longest} after their acknowledgement, p99 {most}"),
-        );
+        ledger.figure(Law::RealtimeLag, format!("time from acknowledgement to read: max {longest}, p99 {most}"));
     }
 }
 
-/// Parts of each power of two.
+/// Buckets per power of two.
 const PARTS: u32 = 8;
 
 fn bucket(ns: u64) -> usize {
@@ -93,7 +94,7 @@ fn ceiling(bucket: usize) -> u64 {
 }
 
 #[test]
-fn what_is_read_before_its_acknowledgement_has_no_lag() {
+fn a_record_read_before_its_acknowledgement_has_no_lag() {
     let mut lag = RealtimeLag::default();
     (0..200).for_each(|_| lag.on_poll(Value::default(), Instant::ZERO));
     assert_eq!(lag.figures(), (Span::ZERO, Span::ZERO));

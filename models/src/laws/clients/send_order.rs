@@ -1,5 +1,5 @@
-//! J-NONMONOTONIC-SEND: records that one life of a producer sends to a partition stand there in the order in which it sent
-//! them, as far as they stand there at all.
+//! J-NONMONOTONIC-SEND: the records that one incarnation of a producer sends to a partition appear in send order, if
+//! they appear at all.
 
 use crate::laws::ledger::{Law, Ledger, Permit};
 use crate::laws::views::Views;
@@ -8,8 +8,8 @@ use crate::time::Instant;
 
 pub(in crate::laws) const SOURCE: &str = "Jepsen tests/kafka, nonmonotonic-send; KAFKA-3197";
 
-/// Judges the finished history of a partition. Values of one producer rise in the order of its sends; of an unknown send the
-/// offset at which it was read counts.
+/// Checks a partition's complete history. A producer's value ids increase in send order. An indeterminate send uses the
+/// offset at which it was read.
 pub(in crate::laws) fn finish(partition: usize, records: &Records, views: Views<'_>, ledger: &mut Ledger) {
     let mut last = None;
     for (id, value) in records.sent() {
@@ -23,9 +23,9 @@ pub(in crate::laws) fn finish(partition: usize, records: &Records, views: Views<
         if behind < offset {
             continue;
         }
-        // One at a time keeps the order as long as each is answered. What a producer has given up may still be on its way: the
-        // kernel goes on sending what stands in the buffer of a closed connection. That excuses only what was given up before
-        // its successor was answered; otherwise both were on their way at once.
+        // One request in flight preserves order as long as each gets a response. A request that the producer abandoned
+        // may still arrive, because the kernel keeps sending the buffer of a closed connection. That allows reordering
+        // only if it was abandoned before the next one was answered; otherwise both were in flight at once.
         let given_up = |before: Instant| earlier.ack.is_none() && earlier.resolved.is_some_and(|at| at <= before);
         let in_line = value.ack.filter(|_| acked.is_some() && value.single_file);
         let sure = value.idempotent || in_line.is_some_and(|ack| !given_up(ack.at));
@@ -34,7 +34,9 @@ pub(in crate::laws) fn finish(partition: usize, records: &Records, views: Views<
         ledger.breach(Law::NonmonotonicSend, permit, views.at, process, || {
             let name = views.roster.name(partition);
             let process = views.roster.process_name(process);
-            let what = format!("{process} sent {other} and then {id} to {name}; they stand at {behind} and {offset}");
+            let what = format!(
+                "{process} sent {other} and then {id} to {name}, but they are at offsets {behind} and {offset}"
+            );
             (what, views.partition_state(partition))
         });
     }

@@ -1,15 +1,16 @@
-//! J-UNSEEN: once a consumer has read a partition to its end, it has read every acknowledged value, unless retention deleted
-//! it first or no reader was to begin so early.
+//! J-UNSEEN: a consumer that has read a partition to the end has read every acknowledged record, unless retention
+//! deleted it first or every consumer started at a later offset.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
 use crate::laws::views::records::Records;
 use crate::time::Span;
 
-pub(in crate::laws) const SOURCE: &str = "Jepsen tests/kafka, unseen (final polls); gate: KIP-106, KIP-903, KIP-966";
+pub(in crate::laws) const SOURCE: &str =
+    "Jepsen tests/kafka, unseen (final polls); precondition: KIP-106, KIP-903, KIP-966";
 
-/// Judges the finished history of a partition. Returns whether a consumer reached the end; if none did, the missing final
-/// read is for the liveness laws to report.
+/// Checks a partition's complete history. Returns whether a consumer reached the end; if none did, the liveness
+/// invariants report the missing final read.
 pub(in crate::laws) fn judge(partition: usize, records: &Records, views: Views<'_>, ledger: &mut Ledger) -> bool {
     let Some((end, told)) = records.caught_up() else { return false };
     for (id, value, ack) in records.acknowledged() {
@@ -26,13 +27,18 @@ pub(in crate::laws) fn judge(partition: usize, records: &Records, views: Views<'
         let permit = views.gate.record(partition, ack.offset, ack.acks, (value.acked_in, ack.at), committed);
         ledger.breach(Law::Unseen, permit, views.at, ack.by, || {
             let name = views.roster.name(partition);
-            let what =
-                format!("{id} of {name}, acknowledged at {}, is missing in a read to the end", views.moment(ack.at));
-            (what, format!("end {end}, told at {}; {}", views.moment(told), views.partition_state(partition)))
+            let what = format!(
+                "{id} in {name}, acknowledged at {}, is missing from a read to the end of the log",
+                views.moment(ack.at)
+            );
+            (
+                what,
+                format!("end offset {end}, reported at {}; {}", views.moment(told), views.partition_state(partition)),
+            )
         });
     }
     true
 }
 
-/// An end offset was determined at most this long before it was told: request.timeout.ms of a consumer.
+/// Maximum age of an end offset when the consumer receives it: the consumer's `request.timeout.ms`.
 const QUESTION: Span = Span::from_secs(30);

@@ -1,4 +1,4 @@
-//! G-COMMIT-DURABLE: an acknowledged commit is what any later fetch of the group returns, unless a later commit came between.
+//! G-COMMIT-DURABLE: an offset fetch returns the group's last acknowledged commit, or a later commit.
 
 use std::collections::BTreeMap;
 
@@ -11,9 +11,10 @@ use crate::laws::words;
 use crate::observation::Observation;
 use crate::time::Instant;
 
-pub(in crate::laws) const SOURCE: &str = "KAFKA-10614, KAFKA-8069, KAFKA-13636; gate as acks=all on the offsets topic";
+pub(in crate::laws) const SOURCE: &str =
+    "KAFKA-10614, KAFKA-8069, KAFKA-13636; precondition: as for acks=all, on the offsets topic";
 
-/// The newest acknowledged commit of each group's partition, and the commits that may have been applied since.
+/// The latest acknowledged commit per group and partition, and the commits that may have been applied since.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CommitDurable {
     positions: BTreeMap<GroupPartition, Committed>,
@@ -22,21 +23,21 @@ pub(super) struct CommitDurable {
 #[derive(Clone, Debug, Default)]
 struct Committed {
     accepted: Option<Accepted>,
-    /// What members asked to keep and what may stand behind the acknowledged commit, the oldest first. None is given up for
-    /// its age: the coordinator that a member never heard of again may have written it, however often the member asked since.
+    /// Requested commits that may follow the acknowledged one in the log, oldest first. They never expire: a
+    /// coordinator that never responded may have written one, however many commits the member has sent since.
     attempts: Vec<Attempt>,
 }
 
-/// A commit that a member asked for, once or several times in a row. Who makes no progress repeats itself; who does has read
-/// records in between, so there are no more of these than records read.
+/// A commit that a member requested, once or several times in a row. A member that makes no progress repeats its
+/// commit, so there are at most as many attempts as records read.
 #[derive(Clone, Copy, Debug)]
 struct Attempt {
     by: ProcessId,
     generation: i32,
     offset: u64,
-    /// When it asked first.
+    /// Time of the first request.
     asked: Instant,
-    /// How often more.
+    /// Number of repeats.
     again: u32,
 }
 
@@ -45,7 +46,7 @@ struct Accepted {
     offset: u64,
     generation: i32,
     leader_epoch: i32,
-    /// Where it stands in the offsets partition.
+    /// Offset of the commit record in the offsets partition.
     at_offset: u64,
     at: Instant,
     by: ProcessId,
@@ -100,10 +101,10 @@ impl Committed {
     }
 
     fn accept(&mut self, accepted: Accepted) {
-        // A member commits in a generation that is stored, and no coordinator goes back behind that one: what was asked in an
-        // older generation stands before this commit in the log, if anywhere.
+        // Members commit only in stored generations, and no coordinator goes back to an older one. A commit from an
+        // older generation therefore precedes this one in the log, if it was written at all.
         self.attempts.retain(|attempt| attempt.generation >= accepted.generation);
-        // So does what the same member asked before. If it asked for this one several times, the first was acknowledged.
+        // So do the same member's earlier commits. If it repeated this commit, assume that the first was acknowledged.
         let is_this = |a: &&Attempt| (a.offset, a.generation) == (accepted.offset, accepted.generation);
         if let Some(this) = self.attempts.iter().find(is_this).copied() {
             self.attempts.retain(|attempt| attempt.by != this.by || attempt.asked > this.asked);
@@ -123,7 +124,8 @@ impl Committed {
         views: Views<'_>,
         ledger: &mut Ledger,
     ) {
-        // A deposed coordinator that has not heard of it answers from its memory: stale, and nobody prevents it.
+        // A deposed coordinator that does not know it yet serves stale offsets from memory. Kafka does not prevent
+        // this.
         let Some(accepted) = self.accepted.filter(|accepted| leader_epoch >= accepted.leader_epoch) else { return };
         ledger.judged(Law::CommitDurable, 1);
         let sound = |offset| offset == accepted.offset || self.attempts.iter().any(|attempt| attempt.offset == offset);
@@ -144,9 +146,11 @@ impl Committed {
             let Accepted { offset, at, by, at_offset, .. } = accepted;
             let (told, at, by) = (words::or_none(served), views.moment(at), views.roster.process_name(by));
             let what = format!(
-                "group {group}: the coordinator says that {told} is committed of {of}, but {offset} was acknowledged at {at}"
+                "group {group}: the coordinator returned committed offset {told} for {of}, but {offset} was \
+                 acknowledged at {at}"
             );
-            let state = format!("{home} offset {at_offset}, acknowledged by {by}, asked in leader epoch {leader_epoch}");
+            let state =
+                format!("{home} offset {at_offset}, acknowledged by {by}, fetched in leader epoch {leader_epoch}");
             (what, state)
         });
     }

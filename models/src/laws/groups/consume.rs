@@ -1,4 +1,4 @@
-//! L-CONSUME: each group reads every partition at least to the end that it had when the last fault was over.
+//! L-CONSUME: each group reads every partition at least up to its end offset at the end of the last fault.
 
 use std::collections::BTreeMap;
 
@@ -9,11 +9,11 @@ use crate::time::Instant;
 
 pub(in crate::laws) const SOURCE: &str = "Jepsen tests/kafka, final polls";
 
-/// How far partitions are acknowledged and groups have read.
+/// The acknowledged end of each partition and each group's progress.
 #[derive(Clone, Debug)]
 pub(super) struct Consume {
     acknowledged: Vec<u64>,
-    /// What was acknowledged when the quiet phase began.
+    /// The acknowledged ends at the start of the recovery phase.
     targets: Option<(Instant, Vec<u64>)>,
     read: BTreeMap<Group, Vec<u64>>,
 }
@@ -39,7 +39,7 @@ impl Consume {
         self.targets = Some((now, self.acknowledged.clone()));
     }
 
-    /// What is waited for, since when.
+    /// Returns the longest-pending condition and when it began.
     pub(super) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
         let (since, targets) = self.targets.as_ref()?;
         let is_lost = |group| {
@@ -49,7 +49,7 @@ impl Consume {
         self.read.iter().filter(|(group, _)| !is_lost(group)).find_map(|(group, read)| {
             let partition = (0..targets.len()).find(|partition| read[*partition] < targets[*partition])?;
             let (name, to, end) = (views.roster.name(partition), read[partition], targets[partition]);
-            Some((*since, format!("group {group} has read {name} to offset {to} and waits for {end}")))
+            Some((*since, format!("group {group} has read {name} up to offset {to} and has not reached {end}")))
         })
     }
 }

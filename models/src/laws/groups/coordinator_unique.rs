@@ -1,4 +1,4 @@
-//! G-COORDINATOR-UNIQUE: in a leader epoch of an offsets partition, one coordinator at most acknowledges commits.
+//! G-COORDINATOR-UNIQUE: at most one coordinator acknowledges commits in each leader epoch of an offsets partition.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use crate::observation::Observation;
 
 pub(in crate::laws) const SOURCE: &str = "own; follows from R-ONE-LEADER-PER-EPOCH";
 
-/// Who acknowledged commits in which leader epoch.
+/// The coordinator that acknowledged commits in each leader epoch.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CoordinatorUnique {
     coordinators: BTreeMap<(TopicPartition, i32), ProcessId>,
@@ -23,7 +23,7 @@ impl CoordinatorUnique {
         if first != views.process {
             ledger.breach(Law::CoordinatorUnique, None, views.at, views.process, || {
                 let first = views.roster.process_name(first);
-                let what = format!("{partition}: {first} and {} acknowledge commits", views.who());
+                let what = format!("{partition}: both {first} and {} acknowledged commits", views.who());
                 (what, format!("leader epoch {leader_epoch}, group {group}"))
             });
         }

@@ -1,4 +1,4 @@
-//! G-EXCLUSIVE: within a generation a partition is assigned to one member at most.
+//! G-EXCLUSIVE: within a generation, a partition is assigned to at most one member.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use crate::observation::Observation;
 
 pub(in crate::laws) const SOURCE: &str = "own; KIP-429 (eager and cooperative rebalancing)";
 
-/// Who owns what in the newest generation of each group.
+/// The assignment of each group's latest generation.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Exclusive {
     groups: BTreeMap<Group, Owners>,
@@ -18,7 +18,7 @@ pub(super) struct Exclusive {
 #[derive(Clone, Debug, Default)]
 struct Owners {
     generation: i32,
-    /// What was committed of the offsets topic's partition when the generation was first told: its record stands below.
+    /// High watermark of the offsets partition when the generation was first seen. The generation's record is below it.
     written_to: u64,
     owners: BTreeMap<TopicPartition, MemberId>,
 }
@@ -62,10 +62,10 @@ impl Exclusive {
             if owner == member {
                 continue;
             }
-            // Generations are counted in the offsets topic: where the record of one may be lost, it is counted again.
+            // Generations are stored in the offsets topic. If that record can be lost, the generation id can be reused.
             let permit = home.and_then(|home| views.gate.log(home, known.written_to.saturating_sub(1)));
             ledger.breach(Law::Exclusive, permit, views.at, views.process, || {
-                let what = format!("group {group}: {partition} is assigned to {owner} and to {member}");
+                let what = format!("group {group}: {partition} is assigned to both {owner} and {member}");
                 (what, format!("both in generation {generation}"))
             });
         }

@@ -1,4 +1,4 @@
-//! G-GENERATION-FENCE: nothing of an older generation, or of a member that was removed, is taken for good.
+//! G-GENERATION-FENCE: a coordinator never accepts a request from an older generation or a removed member.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use crate::observation::Observation;
 
 pub(in crate::laws) const SOURCE: &str = "KIP-345, KIP-848; GroupCoordinator.validateCurrentMember";
 
-/// What each coordinator last said of each group.
+/// Each coordinator's latest view of each group.
 #[derive(Clone, Debug, Default)]
 pub(super) struct GenerationFence {
     groups: BTreeMap<(ProcessId, Group), Known>,
@@ -35,7 +35,7 @@ impl GenerationFence {
                     known.removed.insert(*member);
                 }
             }
-            // What is read from the log may be older than what was in memory before.
+            // State loaded from the log may be older than the earlier in-memory state.
             Observation::CoordinatorLoaded { partition, .. } | Observation::CoordinatorUnloaded { partition, .. } => {
                 self.groups.retain(|(process, _), known| *process != views.process || known.partition != *partition);
             }
@@ -46,7 +46,10 @@ impl GenerationFence {
                     return;
                 }
                 ledger.breach(Law::GenerationFence, None, views.at, views.process, || {
-                    let what = format!("group {group}: member {member} of generation {generation} was taken for good");
+                    let what = format!(
+                        "group {group}: the coordinator accepted a request from stale member {member} of generation \
+                         {generation}"
+                    );
                     let removed = if known.removed.contains(member) { ", the member was removed" } else { "" };
                     (what, format!("the group is in generation {}{removed}", known.generation))
                 });

@@ -1,5 +1,5 @@
-//! G-NO-LOSS: every record below an acknowledged commit was read by some member of the group before. What the workload reads
-//! it processes at once, so this holds whichever way it commits.
+//! G-NO-LOSS: every record below an acknowledged commit was first read by a member of the group. The workload processes
+//! records as it reads them, so this holds for every commit mode.
 
 use std::collections::BTreeMap;
 
@@ -10,13 +10,13 @@ use crate::observation::Observation;
 
 pub(in crate::laws) const SOURCE: &str = "own; process, then commit";
 
-/// What each group has read of each partition, or was told to pass over.
+/// The offsets that each group has read, or skipped by a reset, in each partition.
 #[derive(Clone, Debug, Default)]
 pub(super) struct GroupNoLoss {
     read: BTreeMap<Group, Vec<Ranges>>,
 }
 
-/// Ranges of offsets, apart from each other and rising.
+/// Disjoint offset ranges in ascending order.
 #[derive(Clone, Debug, Default)]
 struct Ranges(Vec<(u64, u64)>);
 
@@ -25,7 +25,7 @@ impl Ranges {
         if from >= to {
             return;
         }
-        // Almost always what was read last goes on.
+        // Usually the new range extends the last one.
         if let Some(last) = self.0.last_mut()
             && last.0 <= from
             && from <= last.1
@@ -45,7 +45,7 @@ impl Ranges {
         self.0.insert(at, (from, to));
     }
 
-    /// The first offset from 0 on that is in no range.
+    /// Returns the lowest offset that is in no range.
     fn first_gap(&self) -> u64 {
         self.0.first().filter(|range| range.0 == 0).map_or(0, |range| range.1)
     }
@@ -62,18 +62,19 @@ impl GroupNoLoss {
                 continue;
             }
             ledger.breach(Law::GroupNoLoss, None, views.at, views.process, || {
-                let what = format!("group {group}: {offset} is committed of {partition}, but nobody read offset {gap}");
+                let what =
+                    format!("group {group} committed offset {offset} for {partition}, but no member read offset {gap}");
                 (what, format!("committed by {member}; {}", views.partition_state(index)))
             });
         }
     }
 
-    /// A member read from `from` on; what it was told to begin with lies below.
+    /// Records that a member read `from..end`. `from` includes the position that it was given.
     pub(super) fn on_poll(&mut self, group: &Group, partition: usize, from: u64, end: u64) {
         self.read_of(group, partition).add(from, end);
     }
 
-    /// A member was told to go on elsewhere.
+    /// Records a reset of a member's position.
     pub(super) fn on_reset(&mut self, group: &Group, partition: usize, from: u64, to: u64) {
         self.read_of(group, partition).add(from, to);
     }
@@ -82,7 +83,7 @@ impl GroupNoLoss {
         if !self.read.contains_key(group) {
             self.read.insert(group.clone(), Vec::new());
         }
-        let read = self.read.get_mut(group).expect("it was put in just now");
+        let read = self.read.get_mut(group).expect("the entry was just inserted");
         if read.len() <= partition {
             read.resize(partition + 1, Ranges::default());
         }
@@ -91,7 +92,7 @@ impl GroupNoLoss {
 }
 
 #[test]
-fn ranges_grow_together() {
+fn adjacent_and_overlapping_ranges_merge() {
     let mut ranges = Ranges::default();
     for (from, to, gap) in [(2, 4, 0), (6, 8, 0), (0, 1, 1), (1, 2, 4), (3, 7, 8), (8, 9, 9), (9, 9, 9)] {
         ranges.add(from, to);

@@ -1,5 +1,5 @@
-//! L-GROUP-STABLE: a group with live members is stable, every one of them has heard its share, and every partition is
-//! somebody's.
+//! L-GROUP-STABLE: a group with live members becomes stable, every member receives its assignment, and every partition
+//! is assigned.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -11,30 +11,31 @@ use crate::time::Instant;
 
 pub(in crate::laws) const SOURCE: &str = "KAFKA-12890, KAFKA-9307";
 
-/// What coordinators and members last said.
+/// The latest state reported by coordinators and members.
 #[derive(Clone, Debug, Default)]
 pub(super) struct GroupStable {
-    /// What each broker that has a group in memory said of it.
+    /// The group's state on each broker that has it loaded.
     groups: BTreeMap<(Group, ProcessId), Seen>,
     offsets_partitions: BTreeMap<TopicPartition, Coordinators>,
     shares: BTreeMap<ProcessId, Share>,
 }
 
-/// Who has an offsets partition in memory.
+/// The brokers that have an offsets partition loaded.
 #[derive(Clone, Debug, Default)]
 struct Coordinators {
-    /// The newest epoch in which somebody led it.
+    /// The partition's latest leader epoch.
     newest: i32,
-    /// Who leads in it, and from which epoch on without another in between.
+    /// The leader in that epoch, and the epoch since which it has led without interruption.
     reign: Option<(ProcessId, i32)>,
-    /// The newest epoch in which each led it. A leader that is told to go on leading in a newer epoch loads nothing anew:
-    /// `ReplicaManager.becomeLeaderOrFollower` calls `onLeadershipChange` for those only that did not lead before.
+    /// The latest epoch in which each broker led it. A leader that stays leader in a new epoch does not reload:
+    /// `ReplicaManager.becomeLeaderOrFollower` calls `onLeadershipChange` only for partitions that it did not already
+    /// lead.
     loaded: BTreeMap<ProcessId, i32>,
 }
 
 #[derive(Clone, Debug)]
 struct Seen {
-    /// Where it is kept.
+    /// The group's offsets partition.
     partition: TopicPartition,
     state: GroupState,
     generation: i32,
@@ -54,7 +55,7 @@ impl GroupStable {
             Observation::CoordinatorLoaded { partition, leader_epoch, .. } => {
                 let coordinators = self.offsets_partitions.entry(*partition).or_default();
                 coordinators.newest = coordinators.newest.max(*leader_epoch);
-                // It may have been told to go on leading while it was reading.
+                // Its leadership may have been renewed in a new epoch while it was loading.
                 let goes_on =
                     coordinators.reign.is_some_and(|(who, from)| who == views.process && from <= *leader_epoch);
                 let epoch = if goes_on { coordinators.newest } else { *leader_epoch };
@@ -79,7 +80,7 @@ impl GroupStable {
         }
     }
 
-    /// Somebody leads an offsets partition.
+    /// Records a new leader of an offsets partition.
     pub(super) fn on_leader(&mut self, partition: TopicPartition, leader_epoch: i32, process: ProcessId) {
         let coordinators = self.offsets_partitions.entry(partition).or_default();
         if leader_epoch > coordinators.newest || coordinators.reign.is_none() {
@@ -92,8 +93,8 @@ impl GroupStable {
         }
     }
 
-    /// What the newest coordinator says of a group. A deposed one that has not heard of it goes through the motions: it takes its
-    /// members, who are with the new one, for silent, and removes them in a generation that nobody stores.
+    /// Returns the group's state on the latest coordinator. A deposed coordinator that does not know it yet expires the
+    /// members that have moved to the new one, in a generation that is never stored.
     fn seen(&self, group: &Group) -> Option<&Seen> {
         let is_newest = |process: ProcessId, seen: &Seen| {
             self.offsets_partitions.get(&seen.partition).is_none_or(|coordinators| {
@@ -101,7 +102,7 @@ impl GroupStable {
             })
         };
         let said = self.groups.iter().filter(|((known, process), seen)| known == group && is_newest(*process, seen));
-        // Where no load was seen (real hosts), the last word counts.
+        // If no load was observed (on real hosts), use the most recent state.
         said.map(|(_, seen)| seen).max_by_key(|seen| seen.since)
     }
 
@@ -119,7 +120,7 @@ impl GroupStable {
         self.shares.insert(process, Share { generation: -1, partitions: Arc::default(), since: at });
     }
 
-    /// What is waited for, since when.
+    /// Returns the longest-pending condition and when it began.
     pub(super) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
         views
             .roster
@@ -131,11 +132,11 @@ impl GroupStable {
                 let members = || facts.members.iter().filter(|process| views.roster.wanted(**process));
                 members().next()?;
                 let Some(seen) = self.seen(group) else {
-                    return Some((Instant::ZERO, format!("group {group} waits for a coordinator")));
+                    return Some((Instant::ZERO, format!("group {group} has no coordinator")));
                 };
                 if seen.state != GroupState::Stable {
-                    // Kafka's own words for the states.
-                    let text = format!("group {group} waits in {:?}, generation {}", seen.state, seen.generation);
+                    // `Debug` prints Kafka's names for the states.
+                    let text = format!("group {group} is in state {:?}, generation {}", seen.state, seen.generation);
                     return Some((seen.since, text));
                 }
                 let mut given = BTreeSet::new();
@@ -144,8 +145,7 @@ impl GroupStable {
                     let Some(share) = share.filter(|share| share.generation == seen.generation) else {
                         let since = share.map_or(Instant::ZERO, |share| share.since);
                         let who = views.roster.process_name(*process);
-                        let text =
-                            format!("{who} waits for its share of group {group}, generation {}", seen.generation);
+                        let text = format!("{who} has no assignment in group {group}, generation {}", seen.generation);
                         return Some((since, text));
                     };
                     given.extend(share.partitions.iter().copied());
@@ -154,7 +154,7 @@ impl GroupStable {
                 let orphan = all
                     .filter(|partition| !partition.topic.is_internal())
                     .find(|partition| !given.contains(partition))?;
-                Some((seen.since, format!("{orphan} waits for a member of group {group}")))
+                Some((seen.since, format!("{orphan} is not assigned to any member of group {group}")))
             })
             .min()
     }

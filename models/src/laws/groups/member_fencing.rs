@@ -1,9 +1,9 @@
-//! G-MEMBER-FENCING-CORRECT: a member that was heard of within its session timeout is not removed for its silence. Static
-//! members, whom the catalogue names as well, are not modelled.
+//! G-MEMBER-FENCING-CORRECT: a member is not expired within its session timeout of its last heartbeat. The catalogue
+//! also covers static members, which are not modelled.
 //!
-//! Silence lasts as long as the coordinator's own clock says: a heartbeat expires by `System.nanoTime` of its host
-//! (`SystemTimer.add`), and nobody promises members that this clock keeps true time. That one whole clock is too fast or too
-//! slow excuses nothing else: when somebody was heard of is what was observed then, not what the coordinator remembers.
+//! The timeout is measured on the coordinator's clock: heartbeats expire by its host's `System.nanoTime`
+//! (`SystemTimer.add`), which is not guaranteed to be accurate. A fast or slow clock excuses nothing else: the time of
+//! the last heartbeat is the observed one, not the one that the coordinator stores.
 
 use std::collections::BTreeMap;
 
@@ -15,10 +15,10 @@ use crate::time::{Instant, Span};
 
 pub(in crate::laws) const SOURCE: &str = "KAFKA-10284; GroupCoordinator.onExpireHeartbeat, DelayedHeartbeat";
 
-/// `Time.hiResClockMs` counts whole milliseconds: of both moments the fraction is cut off.
+/// `Time.hiResClockMs` truncates both timestamps to whole milliseconds.
 const RESOLUTION: Span = Span::from_ms(1);
 
-/// When each coordinator heard of each member last, by its own clock.
+/// The time of each member's last contact with each coordinator, on the coordinator's clock.
 #[derive(Clone, Debug, Default)]
 pub(super) struct MemberFencing {
     heard: BTreeMap<(ProcessId, Group, MemberId), Instant>,
@@ -38,8 +38,11 @@ impl MemberFencing {
                 let Some(heard) = heard.filter(|heard| *clock - *heard + RESOLUTION <= timeout) else { return };
                 ledger.breach(Law::MemberFencing, None, views.at, views.process, || {
                     let silent = *clock - heard;
-                    let what = format!("group {group}: member {member} was removed as silent");
-                    (what, format!("it was heard of {silent} before by the coordinator's clock, its session timeout is {timeout}"))
+                    let what = format!("group {group}: member {member} was expired before its session timed out");
+                    (
+                        what,
+                        format!("last contact {silent} earlier on the coordinator's clock; session timeout {timeout}"),
+                    )
                 });
             }
             _ => {}

@@ -1,5 +1,5 @@
-//! Laws of consumer groups and committed offsets (section 7 of the catalogue), with what they share: [`GroupLaws`] sees
-//! every observation of groups and hands it to each of them.
+//! Invariants on consumer groups and committed offsets (section 7 of the catalogue). [`GroupLaws`] passes every group
+//! observation to each of them.
 
 pub(super) mod commit_durable;
 pub(super) mod consume;
@@ -30,10 +30,10 @@ use crate::laws::views::Views;
 use crate::observation::Observation;
 use crate::time::Instant;
 
-/// All laws of this family.
+/// All consumer group invariants.
 #[derive(Clone, Debug)]
 pub(super) struct GroupLaws {
-    /// Per process the group that it subscribed as a member of.
+    /// The group that each process subscribed with.
     groups: Vec<Option<Group>>,
     commit_durable: CommitDurable,
     generation_fence: GenerationFence,
@@ -64,12 +64,12 @@ impl GroupLaws {
         }
     }
 
-    /// The group that a consumer is a member of.
+    /// Returns the group of a consumer.
     pub(super) fn group_of(&self, process: ProcessId) -> Option<&Group> {
         self.groups.get(usize::from(process.0))?.as_ref()
     }
 
-    /// Something about groups.
+    /// Handles a group observation.
     pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
         if let Observation::Subscribe { group, .. } = what
             && let Some(slot) = self.groups.get_mut(usize::from(views.process.0))
@@ -87,7 +87,7 @@ impl GroupLaws {
         self.group_stable.observe(what, views);
     }
 
-    /// Any consumer got records of a partition, by its number.
+    /// Handles a poll by any consumer from the partition with this index.
     pub(super) fn on_poll(&mut self, partition: usize, read: Read<'_>, views: Views<'_>, ledger: &mut Ledger) {
         let told = self.no_silent_skip.on_poll(partition, read, views, ledger);
         let Some(group) = self.groups.get(usize::from(views.process.0)).and_then(Option::as_ref) else { return };
@@ -98,12 +98,12 @@ impl GroupLaws {
         self.consume.on_poll(group, partition, end);
     }
 
-    /// A partition acknowledged everything below `end`.
+    /// Records that a partition has acknowledged all offsets below `end`.
     pub(super) fn on_ack(&mut self, partition: usize, end: u64) {
         self.consume.on_ack(partition, end);
     }
 
-    /// A consumer's position was reset, and it was told.
+    /// Records a position reset that was reported to the consumer.
     pub(super) fn on_reset(&mut self, partition: usize, from: u64, to: u64, process: ProcessId) {
         self.no_silent_skip.on_reset(partition, to, process);
         if let Some(group) = self.groups.get(usize::from(process.0)).and_then(Option::as_ref) {
@@ -111,14 +111,14 @@ impl GroupLaws {
         }
     }
 
-    /// Somebody leads a partition in this epoch.
+    /// Records the leader of a partition in this epoch.
     pub(super) fn on_leader(&mut self, partition: TopicPartition, leader_epoch: i32, process: ProcessId) {
         if partition.topic == Topic::CONSUMER_OFFSETS {
             self.group_stable.on_leader(partition, leader_epoch, process);
         }
     }
 
-    /// A process is gone.
+    /// Drops the state of a process that went down.
     pub(super) fn on_down(&mut self, process: ProcessId, at: Instant) {
         self.no_silent_skip.forget(process);
         self.overlap_bound.forget(process);
@@ -127,12 +127,12 @@ impl GroupLaws {
         self.member_fencing.forget(process);
     }
 
-    /// The last fault is over.
+    /// Marks the start of the recovery phase.
     pub(super) fn quiet_begins(&mut self, now: Instant) {
         self.consume.quiet_begins(now);
     }
 
-    /// What the liveness laws of this family wait for, since when.
+    /// Returns the longest-pending condition of each liveness invariant, and when it began.
     pub(super) fn oldest(&self, views: Views<'_>) -> [(Law, Option<(Instant, String)>); 2] {
         [(Law::GroupStable, self.group_stable.oldest(views)), (Law::Consume, self.consume.oldest(views))]
     }

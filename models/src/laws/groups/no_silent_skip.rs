@@ -1,7 +1,7 @@
-//! G-NO-SILENT-SKIP: a consumer's position passes an offset only if the consumer read it or was told (a reset). What it read
-//! last must stand before what it reads on with, in the log that it reads: otherwise other records took the place of what it
-//! had read, and it passes them by. A leader that was replaced uncleanly and does not know it yet serves its own log to
-//! whoever read from it before: nothing is passed by until they read from the other log.
+//! G-NO-SILENT-SKIP: a consumer's position passes an offset only if the consumer read it or was notified of a reset.
+//! The last record that it read must precede the next one in the log that it is reading; otherwise the log has diverged
+//! and the consumer skips the replacement records. A leader deposed by an unclean election may keep serving its own
+//! log, so nothing is skipped until the consumer reads from the new leader.
 
 use crate::id::{BrokerId, ProcessId, ValueId};
 use crate::laws::facts::Roster;
@@ -11,12 +11,12 @@ use crate::observation::Observation;
 
 pub(in crate::laws) const SOURCE: &str = "KIP-320, KAFKA-7747";
 
-/// Records that a consumer got.
+/// Records that a consumer received.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::laws) struct Read<'a> {
     pub(in crate::laws) base_offset: u64,
     pub(in crate::laws) values: &'a [ValueId],
-    /// Who served them.
+    /// The replica that served them.
     pub(in crate::laws) replica: BrokerId,
 }
 
@@ -26,8 +26,8 @@ impl Read<'_> {
         self.base_offset + self.values.len() as u64
     }
 
-    /// What stands before the first record in the log that it was read from. The replica that served it may have cut it off
-    /// since: then the committed log tells, if that holds the record.
+    /// Returns the record before the first one in the log that served it. If that replica has since truncated, uses the
+    /// committed log, provided that it has the record.
     fn predecessor(&self, partition: usize, views: Views<'_>) -> Option<ValueId> {
         let (first, before) = (self.values.first()?, self.base_offset.checked_sub(1)?);
         let served = views.roster.broker_number(self.replica).map(|broker| views.logs.replica(broker, partition));
@@ -49,7 +49,7 @@ pub(super) struct NoSilentSkip {
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Position {
-    /// The next offset; `None` if nobody said where it begins.
+    /// The next offset; `None` if the start position is unknown.
     next: Option<u64>,
     /// The record before it, if the consumer read that itself.
     last: Option<ValueId>,
@@ -97,7 +97,7 @@ impl NoSilentSkip {
         }
     }
 
-    /// Judges a poll. Returns where the consumer was said to be before.
+    /// Checks a poll. Returns the consumer's previous position.
     pub(super) fn on_poll(
         &mut self,
         partition: usize,
@@ -113,7 +113,7 @@ impl NoSilentSkip {
         if offset > expected {
             ledger.breach(Law::NoSilentSkip, None, views.at, views.process, || {
                 let name = views.roster.name(partition);
-                let what = format!("{name}: the consumer went from offset {expected} to {offset} and was told nothing");
+                let what = format!("{name}: the consumer silently skipped from offset {expected} to {offset}");
                 (what, views.partition_state(partition))
             });
             return before.next;
@@ -125,7 +125,8 @@ impl NoSilentSkip {
             ledger.breach(Law::NoSilentSkip, None, views.at, views.process, || {
                 let name = views.roster.name(partition);
                 let what = format!(
-                    "{name}: the consumer reads on at offset {offset}, before which it read {last}; {stands} stands there"
+                    "{name}: the consumer continued at offset {offset} after reading {last}, but the preceding \
+                     record is now {stands}"
                 );
                 (what, views.partition_state(partition))
             });

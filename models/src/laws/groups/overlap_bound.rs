@@ -1,5 +1,5 @@
-//! G-OVERLAP-BOUND: two members process a partition at the same time for no longer than the session timeout. A consumer that
-//! is cut off from its coordinator alone goes on with what it had, so this is reported and never failed.
+//! G-OVERLAP-BOUND: two members process a partition concurrently for no longer than the session timeout. A consumer
+//! that is cut off only from its coordinator keeps its assignment, so this is reported but never fails a run.
 
 use std::collections::BTreeMap;
 
@@ -9,9 +9,9 @@ use crate::laws::views::Views;
 use crate::observation::Observation;
 use crate::time::Instant;
 
-pub(in crate::laws) const SOURCE: &str = "own; KafkaConsumer.poll goes on while the coordinator is unknown";
+pub(in crate::laws) const SOURCE: &str = "own; KafkaConsumer.poll continues while the coordinator is unknown";
 
-/// Who was given each partition last, and who had it before and has not given it up.
+/// The latest owner of each partition, and earlier owners that have not revoked it.
 #[derive(Clone, Debug, Default)]
 pub(super) struct OverlapBound {
     holders: BTreeMap<Group, BTreeMap<TopicPartition, Holders>>,
@@ -53,7 +53,7 @@ impl OverlapBound {
         }
     }
 
-    /// A member processes records.
+    /// Checks a poll by a member.
     pub(super) fn on_poll(&mut self, group: &Group, partition: TopicPartition, views: Views<'_>, ledger: &mut Ledger) {
         let Some(holders) = self.holders.get_mut(group).and_then(|of_group| of_group.get_mut(&partition)) else {
             return;

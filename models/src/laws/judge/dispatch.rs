@@ -1,4 +1,5 @@
-//! What each kind of observation means: views change first, unless a law compares before with after; then the laws are asked.
+//! Dispatch of observations. Views are updated before the invariants are checked, unless an invariant compares the old
+//! state with the new.
 
 use crate::id::{ProcessId, TopicPartition, ValueId};
 use crate::kafka::config::Acks;
@@ -100,7 +101,7 @@ impl Judge {
             Observation::PositionReset { partition, from, to } => {
                 if let Some(partition) = self.seen.roster.partition(*partition) {
                     self.groups.on_reset(partition, *from, *to, process);
-                    // Who is overtaken by retention goes on where `auto.offset.reset` says.
+                    // A consumer whose position was deleted by retention continues according to `auto.offset.reset`.
                     let overtaken = self.seen.logs.committed(partition).is_below_start(*from);
                     let records = &mut self.records[partition];
                     match self.groups.group_of(process) {
@@ -133,7 +134,7 @@ impl Judge {
         self.ledger.judged(Law::AbortedRead, values.len() as u64);
         self.ledger.judged(Law::Phantom, values.len() as u64);
         let end = read.end();
-        // A member of a group reads only its share, and again after a rebalance: it owes no read to the end.
+        // A group member reads only its assignment and re-reads after a rebalance, so it need not read to the end.
         let reads_all = self.groups.group_of(process).is_none();
         let records = &mut self.records[partition];
         let mut position = None;
@@ -155,7 +156,7 @@ impl Judge {
         self.groups.on_poll(partition, read, views, &mut self.ledger);
     }
 
-    /// A client saw `value` at `offset`.
+    /// Records and checks that a client saw `value` at `offset`.
     pub(super) fn place(
         &mut self,
         at: Instant,
@@ -241,7 +242,7 @@ impl Judge {
         }
     }
 
-    /// ZooKeeper's committed history may have grown: the store follows, and the laws that look at it.
+    /// Applies newly committed ZooKeeper transactions to the store and checks the invariants that depend on them.
     pub(super) fn after_history(&mut self, at: Instant, process: ProcessId) {
         prefix::judge(&mut self.seen.history, at, &mut self.ledger);
         if self.seen.history.ready.is_empty() {
@@ -254,7 +255,7 @@ impl Judge {
         }
     }
 
-    /// The store holds what a transaction wrote.
+    /// Applies a transaction to the store.
     fn on_stored(&mut self, txn: &Txn, at: Instant, process: ProcessId) {
         let mut events = std::mem::take(&mut self.events);
         self.seen.store.apply(txn, &self.seen.roster, &mut events);
@@ -262,7 +263,8 @@ impl Judge {
         self.events = events;
     }
 
-    /// Takes what one transaction or batch has changed. Laws see the store as all of it has left it, so the gate hears of all of it first.
+    /// Handles the changes of one transaction or batch. Invariants see the store with all of them applied, so the
+    /// preconditions are updated for all of them first.
     pub(super) fn on_store_events(&mut self, events: &mut Vec<StoreEvent>, at: Instant, process: ProcessId) {
         for event in events.iter() {
             if let StoreEvent::PartitionState { partition, before, reserve, now } = event {
@@ -316,14 +318,14 @@ impl Judge {
         }
     }
 
-    /// Somebody was elected.
+    /// Handles any election; `who` describes the winner.
     fn on_election(&mut self, who: impl FnOnce() -> String, at: Instant, process: ProcessId) {
         if self.deadline().is_some_and(|deadline| at > deadline) {
             calm::on_election(&who(), self.seen.views(at, process), &mut self.ledger);
         }
     }
 
-    /// A broker's node appeared or went, or the broker learned its epoch.
+    /// Handles a broker's znode being created or deleted, or the broker learning its epoch.
     pub(super) fn on_registration(&mut self, broker: usize, at: Instant, process: ProcessId) {
         let views = self.seen.views(at, process);
         self.all_registered.on_change(broker, views);

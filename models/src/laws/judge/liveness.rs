@@ -1,4 +1,4 @@
-//! What has to hold when the faults are over: waits while it does not, breaches at the deadline.
+//! Liveness checks. After the last fault, each condition must be met by the deadline.
 
 use crate::kafka::config::Acks;
 use crate::laws::facts::ProcessKind;
@@ -10,13 +10,13 @@ use crate::laws::words;
 use crate::time::{Instant, Span};
 
 impl Judge {
-    /// The producers send no more: the last read begins.
+    /// Marks the time at which the producers stop and the final read begins.
     pub fn producers_stop(&mut self, now: Instant) {
         self.produce.producers_stop(now);
         self.service.producers_stop(now);
     }
 
-    /// The last fault is over.
+    /// Marks the end of the last fault and the start of the recovery phase.
     pub fn quiet_begins(&mut self, now: Instant) {
         self.deadline.quiet_begins(now);
         self.assess_survivors(now);
@@ -27,13 +27,14 @@ impl Judge {
         self.one_controller.quiet_begins(views);
     }
 
-    /// When unmet liveness conditions become failures: `Tq + B`. `None` before the quiet phase.
+    /// Returns the time at which unmet liveness conditions become violations: `Tq + B`. `None` before the recovery
+    /// phase.
     pub fn deadline(&self) -> Option<Instant> {
         self.deadline.deadline(&self.seen.roster.facts)
     }
 
-    /// The liveness conditions that do not hold now, one a law at most, without those of laws that are known to be broken. Also
-    /// measures how long they take.
+    /// Returns the unmet liveness conditions, at most one per invariant, except those with known violations. Also
+    /// records how long each has been unmet.
     pub fn unmet(&mut self, now: Instant) -> Vec<Unmet> {
         let unmet = unmet(self.waits(now));
         for wait in &unmet {
@@ -52,7 +53,7 @@ impl Judge {
     pub(super) fn finish_liveness(&self, now: Instant, is_early: bool, ledger: &mut Ledger) {
         let waits = self.waits(now);
         let Some(quiet) = self.deadline.quiet() else {
-            waits.iter().for_each(|(law, _)| ledger.not_judged(*law, "the run had no quiet phase"));
+            waits.iter().for_each(|(law, _)| ledger.not_judged(*law, "the run had no recovery phase"));
             return;
         };
         let is_overdue = self.deadline().is_some_and(|deadline| now > deadline);
@@ -65,30 +66,30 @@ impl Judge {
             ledger.waited(*law, Span::ZERO);
         }
         if self.has_kafka() && self.seen.roster.facts.acks == Acks::None {
-            ledger.not_judged(Law::Produce, "nobody answers writes with acks=0");
+            ledger.not_judged(Law::Produce, "writes with acks=0 are not acknowledged");
         } else if self.has_kafka() && self.seen.roster.facts.produce_interval.is_none() {
-            ledger.not_judged(Law::Produce, "nobody writes");
+            ledger.not_judged(Law::Produce, "the scenario has no producers");
         } else if self.seen.roster.are_all_lost(ProcessKind::Producer) {
             ledger.not_judged(Law::Produce, "no producer survived the permanent faults");
         }
         for Unmet { law, what, since } in unmet(waits) {
             ledger.waited(law, now - since.max(quiet));
             if is_early && !is_overdue {
-                ledger.not_judged(law, "the run ended before the law had to hold");
+                ledger.not_judged(law, "the run ended before the recovery deadline");
                 continue;
             }
             let moment = |at| words::moment(at, self.seen.roster.facts.start);
-            let state = || format!("unmet since {}, quiet since {}", moment(since), moment(quiet));
+            let state = || format!("unmet since {}, last fault ended at {}", moment(since), moment(quiet));
             ledger.breach(law, None, now, OBSERVER, || (what, state()));
         }
     }
 
-    /// Whether there are brokers; an ensemble alone owes nobody a controller.
+    /// Returns whether there are brokers. A ZooKeeper-only deployment needs no controller.
     fn has_kafka(&self) -> bool {
         !self.seen.roster.brokers.is_empty()
     }
 
-    /// Every liveness law of what is there, with its oldest unmet wait.
+    /// Returns each applicable liveness invariant with its oldest unmet condition.
     fn waits(&self, now: Instant) -> Vec<(Law, Option<Wait>)> {
         let views = self.seen.views(now, OBSERVER);
         let has_ensemble = !self.seen.roster.servers.is_empty() || !self.has_kafka();
@@ -116,7 +117,7 @@ impl Judge {
     }
 }
 
-/// Who waits for what, since when.
+/// An unmet condition: when it began, and its description.
 type Wait = (Instant, String);
 
 fn unmet(waits: Vec<(Law, Option<Wait>)>) -> Vec<Unmet> {

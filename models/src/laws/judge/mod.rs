@@ -1,4 +1,4 @@
-//! The judge: every observation is dispatched once, first to the views, then to the laws that it concerns.
+//! The invariant checker. It dispatches each observation once, first to the views and then to the relevant invariants.
 
 use std::sync::Arc;
 
@@ -47,11 +47,11 @@ use crate::observation::{Family, Observed};
 use crate::shared_vec::SharedVec;
 use crate::time::Instant;
 
-/// All laws with their histories.
+/// Checks all invariants of a cluster and holds their state.
 ///
-/// Call [`Judge::observe`] for every observation in order of time; it may be asked for [`Judge::first_violation`] after
-/// each. When the last fault is over call [`Judge::quiet_begins`]; from then on [`Judge::unmet`] says what is still waited
-/// for, to be asked about once a second, and [`Judge::deadline`] when that becomes a failure. [`Judge::finish`] reports.
+/// Call [`Judge::observe`] for every observation in time order; [`Judge::first_violation`] may be called after each.
+/// When the last fault ends, call [`Judge::quiet_begins`]. From then on, poll [`Judge::unmet`] about once a second for
+/// unmet liveness conditions, which become violations at [`Judge::deadline`]. [`Judge::finish`] returns the results.
 #[derive(Clone, Debug)]
 pub struct Judge {
     seen: Seen,
@@ -86,7 +86,7 @@ pub struct Judge {
     zookeeper: ZooKeeperLaws,
     quorum: QuorumLaws,
     permanent: Option<Permanent>,
-    /// Taken and given back at each use, to save allocations.
+    /// Scratch buffer, reused to avoid allocations.
     events: Vec<StoreEvent>,
 }
 
@@ -98,7 +98,7 @@ mod replicas;
 mod zookeeper;
 
 impl Judge {
-    /// A judge of a deployment that has not started yet.
+    /// Creates a checker for a deployment that has not started yet.
     pub fn new(facts: Facts) -> Self {
         let roster = Arc::new(Roster::new(facts));
         let (brokers, servers) = (roster.brokers.len(), roster.servers.len());
@@ -140,7 +140,7 @@ impl Judge {
         }
     }
 
-    /// Judges one observation. Times must not run backwards.
+    /// Checks one observation. Timestamps must not decrease.
     pub fn observe(&mut self, observed: &Observed) {
         let (at, process) = (observed.at, observed.process);
         if self.hw_in_log.is_owed_before(at) {
@@ -153,18 +153,18 @@ impl Judge {
             Family::Replica => self.on_replicas(observed),
             Family::Group => self.groups.observe(&observed.what, self.seen.views(at, process), &mut self.ledger),
             Family::Client => self.on_client(observed),
-            // For people and reports: no law is judged by it.
+            // Only used in reports; no invariant here checks these.
             Family::Disk | Family::Mirror => {}
             Family::Quorum => self.on_quorum(observed),
         }
     }
 
-    /// The first breach that is not permitted. Cheap enough to be asked for after every observation.
+    /// Returns the first violation that the configuration does not allow. Cheap enough to call after every observation.
     pub fn first_violation(&self) -> Option<&Violation> {
         self.ledger.first_violation()
     }
 
-    /// What the judge was told of the deployment.
+    /// Returns the description of the deployment.
     pub fn facts(&self) -> &Facts {
         &self.seen.roster.facts
     }
@@ -179,33 +179,34 @@ impl Judge {
         &self.seen.store
     }
 
-    /// How long nobody, one or several brokers were active controller.
+    /// Returns how long there were zero, one or several active controllers.
     pub fn controller_count(&self) -> &ControllerCount {
         &self.count
     }
 
-    /// Kafka's part of the store in numbers.
+    /// Returns summary counts of the stored Kafka metadata.
     pub fn store_summary(&self) -> &StoreSummary {
         self.seen.store.summary()
     }
 
-    /// What the run came to by `now`, in numbers.
+    /// Returns the run's service metrics up to `now`.
     pub fn service_levels(&self, now: Instant) -> ServiceLevels {
         self.service.levels(now, self.realtime_lag.figures())
     }
 
-    /// What the run has met.
+    /// Returns the notable events that occurred in the run.
     pub fn coverage(&self) -> Coverage {
         self.coverage
     }
 
-    /// The findings of all laws, in the order of the table, if the run ends now. A liveness condition that does not hold now
-    /// is a breach; call it when all have held long enough, or at the deadline.
+    /// Returns the result of every invariant, in table order, for a run that ends at `now`. An unmet liveness condition
+    /// is a violation, so call this once all have held long enough, or at the deadline.
     pub fn finish(&self, now: Instant) -> Vec<LawReport> {
         self.reports(now, false)
     }
 
-    /// The same for a run that breaks off: a liveness condition that does not hold yet is not judged, unless its time is up.
+    /// Like [`Judge::finish`], for an aborted run: an unmet liveness condition is reported as not checked unless its
+    /// deadline has passed.
     pub fn break_off(&self, now: Instant) -> Vec<LawReport> {
         self.reports(now, true)
     }
@@ -224,7 +225,7 @@ impl Judge {
             write_resolved::finish(partition, records, views, &mut ledger);
         }
         if !read_to_end && !self.records.is_empty() {
-            ledger.not_judged(Law::Unseen, "no consumer read a partition to its end");
+            ledger.not_judged(Law::Unseen, "no consumer read a partition to the end");
         }
         self.realtime_lag.finish(&mut ledger);
         self.consume_count.finish(&mut ledger);
@@ -234,5 +235,5 @@ impl Judge {
     }
 }
 
-/// Who is named where no process can be blamed; faults are observed there too.
+/// The process named when no process is responsible. Faults are also observed on it.
 const OBSERVER: ProcessId = ProcessId(0);

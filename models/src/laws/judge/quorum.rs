@@ -1,4 +1,4 @@
-//! Observations of the metadata quorum of KRaft mode.
+//! Dispatch of observations of the KRaft metadata quorum.
 
 use crate::kafka::kraft::records::Record;
 use crate::laws::forgetting::Forgotten;
@@ -29,7 +29,7 @@ impl Judge {
         }
         let mut events = std::mem::take(&mut self.events);
         self.seen.store.apply_records(*base_offset, *epoch, records, &self.seen.roster, &mut events);
-        // A batch takes effect at once. Whoever is registered by it may lead by it too.
+        // A batch is atomic: a broker that it registers may also become leader in it.
         events.sort_by_key(|event| !matches!(event, StoreEvent::PartitionState { .. }));
         self.on_store_events(&mut events, at, process);
         self.events = events;

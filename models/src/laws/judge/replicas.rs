@@ -1,4 +1,4 @@
-//! What replicas do: their logs, their high watermarks, their roles.
+//! Dispatch of replica observations: logs, high watermarks and roles.
 
 use crate::id::TopicPartition;
 use crate::laws::judge::Judge;
@@ -17,7 +17,7 @@ use crate::observation::{Observation, Observed, ReplicaRole, TruncateReason};
 use crate::time::Instant;
 
 impl Judge {
-    /// What a broker says of a replica. What comes with every record is looked at first.
+    /// Handles a broker's observation of a replica. Per-record observations are matched first.
     pub(super) fn on_replicas(&mut self, observed: &Observed) {
         let (at, process) = (observed.at, observed.process);
         match &observed.what {
@@ -111,7 +111,7 @@ impl Judge {
         }
     }
 
-    /// A leader acknowledged records: in which epoch decides what is promised of them.
+    /// Records the leader epoch in which records were acknowledged, which determines their guarantees.
     pub(super) fn on_acknowledge(&mut self, broker: usize, partition: usize, (base_offset, records): (u64, u32)) {
         let Some(epoch) = self.seen.leaders.reign(broker, partition).map(|reign| reign.epoch) else { return };
         let log = self.seen.logs.replica(broker, partition);
@@ -120,7 +120,7 @@ impl Judge {
         }
     }
 
-    /// The leader's log becomes the true one after a permitted loss.
+    /// Adopts the leader's log as the committed log after an allowed loss.
     pub(super) fn rebase(&mut self, broker: usize, partition: usize, leader_epoch: i32) {
         let to = self.seen.logs.rebase(broker, partition, leader_epoch);
         self.sequences.on_rebase(
@@ -134,7 +134,7 @@ impl Judge {
         }
     }
 
-    /// What a broker says of its own part in a partition, which need not be one that the workload reads.
+    /// Handles an observation of a broker's role in a partition, which may be one that the workload does not use.
     pub(super) fn on_role(&mut self, partition: TopicPartition, observed: &Observed) {
         if observed.at >= self.seen.roster.facts.start {
             self.coverage.on_observation(&observed.what);

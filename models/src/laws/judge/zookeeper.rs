@@ -1,4 +1,4 @@
-//! The laws of ZooKeeper's servers, and what each of their observations means to them.
+//! Dispatch of ZooKeeper server observations to the ZooKeeper invariants.
 
 use crate::id::{ProcessId, Zxid};
 use crate::laws::forgetting::Forgotten;
@@ -28,7 +28,7 @@ use crate::observation::{DownCause, Observation, Observed, ZkRole};
 use crate::time::Instant;
 use crate::zk::protocol::{Txn, TxnBody};
 
-/// What these laws remember.
+/// State of the ZooKeeper invariants.
 #[derive(Clone, Debug)]
 pub(super) struct ZooKeeperLaws {
     leadership: Leadership,
@@ -38,7 +38,7 @@ pub(super) struct ZooKeeperLaws {
     deliveries: ZkDeliveries,
     disks: Vec<ZkDisk>,
     nodes: ZkNodes,
-    /// Taken and given back at each use, to save allocations.
+    /// Scratch buffer, reused to avoid allocations.
     misfits: Vec<Misfit>,
 }
 
@@ -58,7 +58,7 @@ impl ZooKeeperLaws {
 }
 
 impl Judge {
-    /// What a server did to a transaction, or what a client was told.
+    /// Handles a server's processing of a transaction, or a reply to a client.
     pub(super) fn on_ensemble(&mut self, observed: &Observed) {
         let (at, process) = (observed.at, observed.process);
         match observed.what {
@@ -109,7 +109,7 @@ impl Judge {
         }
     }
 
-    /// A server went down.
+    /// Handles a server going down.
     pub(super) fn on_zk_down(&mut self, server: usize, cause: &DownCause, at: Instant, process: ProcessId) {
         if *cause == DownCause::DiskLost {
             self.zookeeper.disks[server].on_lost();
@@ -128,8 +128,8 @@ impl Judge {
         epoch_after_history::judge(disk, left, views, &mut self.ledger);
     }
 
-    /// A server leads in `epoch` with a log up to `last`. If a quorum took it that had forgotten what it had vouched for, what was
-    /// committed behind `last` is forgotten, and what rests on that is promised no more.
+    /// Handles a server becoming leader in `epoch` with a log up to `last`. If a server that lost acknowledged data was
+    /// in its quorum, the transactions committed after `last` are lost, and so are the guarantees that depend on them.
     pub(super) fn on_zk_leader_taken(&mut self, role: ZkRole, (epoch, last): (u32, Zxid), process: ProcessId) {
         let missed = role == ZkRole::Leading
             && self.seen.history.committed_before(epoch).is_some_and(|committed| last < committed);
@@ -137,7 +137,7 @@ impl Judge {
         if !(missed || again) || !self.zookeeper.disks.iter().any(|disk| disk.forgot) {
             return;
         }
-        // Two leaders of one epoch give the same numbers to different transactions: none can be relied on.
+        // Two leaders of one epoch assign the same zxids to different transactions, so none is reliable.
         let is_lost = |is_newer: bool| again || is_newer;
         let kafkas = is_lost(self.seen.store.is_newer_than(last.0));
         self.ledger.on_forgotten(if kafkas { Forgotten::Kafkas } else { Forgotten::Others });
@@ -148,7 +148,7 @@ impl Judge {
         }
     }
 
-    /// A server's role changed; its history is told before.
+    /// Handles a server's role change. The history must already be updated.
     pub(super) fn on_zk_leading(&mut self, server: usize, role: ZkRole, epoch: u32, at: Instant, process: ProcessId) {
         let views = self.seen.views(at, process);
         if matches!(role, ZkRole::Synchronizing | ZkRole::Leading) {
@@ -166,7 +166,7 @@ impl Judge {
         self.zookeeper.deliveries.on_reset(server, zxid);
     }
 
-    /// A server delivers a transaction; the history does not know of it yet.
+    /// Handles the delivery of a transaction, before it is added to the history.
     pub(super) fn on_delivery(
         &mut self,
         server: usize,
@@ -187,7 +187,7 @@ impl Judge {
         }
     }
 
-    /// A server delivered a transaction that no committed one equals, at least not yet.
+    /// Handles a delivered transaction that does not match a committed one, at least not yet.
     pub(super) fn on_unequalled(&mut self, txn: &Txn, at: Instant, process: ProcessId) {
         let views = self.seen.views(at, process);
         self.zookeeper.integrity.judge(txn, views, &mut self.ledger);
@@ -200,7 +200,7 @@ impl Judge {
         }
     }
 
-    /// The next transaction is committed. `ended`: its session had ended before.
+    /// Handles the next committed transaction. `ended` is true if its session had already ended.
     pub(super) fn on_committed(&mut self, txn: &Txn, ended: bool, at: Instant, process: ProcessId) {
         let views = self.seen.views(at, process);
         if ended {

@@ -1,5 +1,5 @@
-//! C-BROKER-EPOCH: every registration of a broker has a larger epoch than those before, and a broker applies nothing that is
-//! addressed to an earlier one, whether or not it has been told of its present one.
+//! C-BROKER-EPOCH: each registration of a broker has a higher epoch than the earlier ones. A broker never applies a
+//! request addressed to an earlier epoch, even before it learns its current one.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
@@ -8,7 +8,7 @@ use crate::observation::Observation;
 
 pub(in crate::laws) const SOURCE: &str = "KIP-380, KAFKA-16952; Vanlightly/kafka-tlaplus, incarnation guard";
 
-/// By broker number, the largest epoch that it was registered with in an earlier life.
+/// The highest epoch of each broker's earlier incarnations, by broker index.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct BrokerEpoch {
     former: Vec<Option<i64>>,
@@ -19,12 +19,12 @@ impl BrokerEpoch {
         Self { former: vec![None; brokers] }
     }
 
-    /// The broker is going down.
+    /// Records the epoch of a broker that is going down.
     pub(in crate::laws) fn on_down(&mut self, broker: usize, views: Views<'_>) {
         self.former[broker] = self.former[broker].max(views.processes.broker_epoch(broker));
     }
 
-    /// Judges a registration before it is taken into the views.
+    /// Checks a registration before it is added to the views.
     pub(in crate::laws) fn on_registered(
         &mut self,
         broker: usize,
@@ -39,12 +39,12 @@ impl BrokerEpoch {
             ledger.breach(Law::BrokerEpoch, None, views.at, views.process, || {
                 let id = views.roster.brokers[broker].0;
                 let what = format!("broker {id} registered with epoch {broker_epoch} after {}", words::or_none(former));
-                (what, format!("the store has {}", words::or_none(views.store.broker_epoch(broker))))
+                (what, format!("the metadata has epoch {}", words::or_none(views.store.broker_epoch(broker))))
             });
         }
     }
 
-    /// Judges a request of a controller that was applied.
+    /// Checks a controller request that a broker applied.
     pub(in crate::laws) fn on_request(&self, broker: usize, what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
         let Observation::ControlRequest { request, controller, broker_epoch, applied: true, .. } = what else { return };
         if *broker_epoch == UNCHECKED {
@@ -57,10 +57,12 @@ impl BrokerEpoch {
         if stale {
             ledger.breach(Law::BrokerEpoch, None, views.at, views.process, || {
                 let id = views.roster.brokers[broker].0;
-                let what =
-                    format!("broker {id} applied {request:?} of controller {controller} for its epoch {broker_epoch}");
+                let what = format!(
+                    "broker {id} applied {request:?} from controller {controller} with stale broker epoch \
+                         {broker_epoch}"
+                );
                 let (known, former) = (words::or_none(known), words::or_none(self.former[broker]));
-                (what, format!("registered with {known} in this life, {former} before"))
+                (what, format!("current broker epoch {known}, previous {former}"))
             });
         }
     }

@@ -1,6 +1,8 @@
-//! L-METADATA-CONVERGES (C-VIEW-CONVERGES): every broker serves the stored leader, leader epoch and ISR of each partition.
-//! C-VIEW-STALENESS: for how long it served another state. Whether it could have heard of the stored one is not observed, so
-//! that this is reported and nothing more.
+//! L-METADATA-CONVERGES (C-VIEW-CONVERGES): every broker serves the stored leader, leader epoch and ISR of each
+//! partition.
+//!
+//! C-VIEW-STALENESS: how long a broker served stale state. This is only reported, since the checker does not observe
+//! whether the broker could have received the update.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
@@ -9,21 +11,21 @@ use crate::time::{Instant, Span};
 
 pub(in crate::laws) const SOURCE: &str = "Vanlightly/kafka-tlaplus, EventuallyMetadataConverges";
 
-/// What a broker serves of a partition, as far as it has been told.
+/// The state that a broker serves for a partition.
 #[derive(Clone, Copy, Debug)]
 struct Served {
     /// The version of the state znode.
     partition_epoch: Option<i32>,
-    /// Since when that is not the stored state.
+    /// The time since which it has differed from the stored state.
     differs_since: Option<Instant>,
 }
 
-/// By broker number, then by partition number.
+/// The served states, by broker index and then by partition index.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct Converges {
     partitions: usize,
     served: Vec<Served>,
-    /// The longest time for which a running broker served what was not stored any more.
+    /// The longest time for which a running broker served stale state.
     stalest: Span,
 }
 
@@ -33,7 +35,7 @@ impl Converges {
         Self { partitions, served: vec![nothing; brokers * partitions], stalest: Span::ZERO }
     }
 
-    /// A broker serves a state from now on.
+    /// Records the state that a broker serves from now on.
     pub(in crate::laws) fn on_served(
         &mut self,
         partition: usize,
@@ -54,14 +56,14 @@ impl Converges {
         served.differs_since = if agrees { None } else { served.differs_since.or(Some(views.at)) };
     }
 
-    /// A partition has another stored state, which nobody can serve yet.
+    /// Records a new stored state, which no broker serves yet.
     pub(in crate::laws) fn on_partition_state(&mut self, partition: usize, at: Instant) {
         for served in self.served.iter_mut().skip(partition).step_by(self.partitions) {
             served.differs_since = served.differs_since.or(Some(at));
         }
     }
 
-    /// A broker is gone with all that it served.
+    /// Clears the served states of a broker that went down.
     pub(in crate::laws) fn on_down(&mut self, broker: usize, at: Instant) {
         let first = broker * self.partitions;
         for served in &mut self.served[first..first + self.partitions] {
@@ -69,15 +71,14 @@ impl Converges {
         }
     }
 
-    /// Writes the figure into the report of C-VIEW-STALENESS.
+    /// Adds the measurement to the report of C-VIEW-STALENESS.
     pub(in crate::laws) fn finish(&self, ledger: &mut Ledger) {
         let told = self.served.iter().filter(|served| served.partition_epoch.is_some()).count();
         ledger.judged(Law::ViewStaleness, told as u64);
-        ledger
-            .figure(Law::ViewStaleness, format!("brokers served states up to {} after they had changed", self.stalest));
+        ledger.figure(Law::ViewStaleness, format!("brokers served stale metadata for up to {}", self.stalest));
     }
 
-    /// What is waited for, since when.
+    /// Returns the longest-pending condition and when it began.
     pub(in crate::laws) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
         let brokers = &views.roster.brokers;
         let waiting = self.served.iter().enumerate().filter_map(|(index, served)| Some((served.differs_since?, index)));
@@ -90,7 +91,7 @@ impl Converges {
             self.served[index].partition_epoch.map_or_else(|| "nothing".to_owned(), |v| format!("version {v}"));
         let stored = views.store.partition(partition);
         let stored = stored.map_or_else(|| "nothing".to_owned(), |state| format!("version {}", state.partition_epoch));
-        let what = format!("broker {id} waits to hear of {name}: it serves {served}, stored is {stored}");
+        let what = format!("broker {id} has stale metadata for {name}: it serves {served}, but {stored} is stored");
         Some((since, format!("{what}; {}", views.partition_state(partition))))
     }
 }

@@ -1,5 +1,5 @@
-//! C-ONE-INFLIGHT-ISR-CHANGE, C-SUCCESS-MEANS-STORED and L-ISR-CHANGE-RESOLVED: a leader asks for one change of an ISR at a
-//! time, what it is told to be stored is stored, and it gets an answer in the end.
+//! C-ONE-INFLIGHT-ISR-CHANGE, C-SUCCESS-MEANS-STORED and L-ISR-CHANGE-RESOLVED: a leader has one ISR change in flight
+//! at a time, a change reported as successful is stored, and every change eventually gets a response.
 
 use std::sync::Arc;
 
@@ -25,12 +25,12 @@ impl IsrChanges {
         Self { stored: SharedVec::new(partitions) }
     }
 
-    /// A partition has a new stored state.
+    /// Records a partition's new stored state.
     pub(in crate::laws) fn on_partition_state(&mut self, partition: usize, now: &LeaderAndIsr) {
         self.stored[partition].push((now.partition_epoch, Arc::clone(&now.isr)));
     }
 
-    /// Judges that a leader takes `isr` for stored, since it was told so.
+    /// Checks a response that reports `isr` as stored.
     pub(in crate::laws) fn on_stored(
         &self,
         partition: usize,
@@ -46,7 +46,7 @@ impl IsrChanges {
         ledger.breach(Law::SuccessMeansStored, None, views.at, views.process, || {
             let name = views.roster.name(partition);
             let what = format!(
-                "{} was told that ISR [{}] of {name} is stored at version {version}",
+                "{} got a success response for ISR [{}] of {name} at version {version}, which was not stored",
                 views.who(),
                 words::list(isr.iter())
             );
@@ -56,19 +56,19 @@ impl IsrChanges {
     }
 }
 
-/// Judges that a leader asks for a change; `first` unless one of its own is under way.
+/// Checks a leader's ISR change request. `first` is false if it already has one in flight.
 pub(in crate::laws) fn on_change(partition: usize, first: bool, views: Views<'_>, ledger: &mut Ledger) {
     ledger.judged(Law::OneInflightIsrChange, 1);
     if !first {
         ledger.breach(Law::OneInflightIsrChange, None, views.at, views.process, || {
             let name = views.roster.name(partition);
-            let what = format!("{} asks for an ISR of {name} while another change is under way", views.who());
+            let what = format!("{} requested an ISR change for {name} while another was in flight", views.who());
             (what, views.partition_state(partition))
         });
     }
 }
 
-/// The oldest change that is under way since before the faults ended, or for much longer than an answer takes.
+/// Returns the oldest ISR change that has been in flight since before the faults ended, or for unusually long.
 pub(in crate::laws) fn oldest(quiet: Option<Instant>, views: Views<'_>) -> Option<(Instant, String)> {
     let under_way = (0..views.roster.facts.partitions.len()).flat_map(|partition| {
         let of = views
@@ -81,8 +81,8 @@ pub(in crate::laws) fn oldest(quiet: Option<Instant>, views: Views<'_>) -> Optio
     let (since, broker, partition) = under_way.filter(|(since, ..)| is_late(*since)).min()?;
     let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
     let state = views.partition_state(partition);
-    Some((since, format!("broker {id} waits for the controller's answer to an ISR change of {name}: {state}")))
+    Some((since, format!("broker {id} is waiting for the controller's response to an ISR change for {name}: {state}")))
 }
 
-/// An answer takes a few writes to ZooKeeper, one after the other.
+/// Generous limit for a response, which takes a few sequential ZooKeeper writes.
 const PATIENCE: Span = Span::from_secs(10);

@@ -1,4 +1,4 @@
-//! Laws on the controller's decisions, what the store holds of them, and what brokers make of them.
+//! Invariants on the controller's decisions, the stored metadata, and the brokers' view of it.
 
 pub(super) mod broker_epoch;
 pub(super) mod converges;

@@ -1,4 +1,4 @@
-//! C-ONE-PER-EPOCH: each controller epoch is claimed by one life of one process, and nobody else acts in it.
+//! C-ONE-PER-EPOCH: each controller epoch is claimed by one incarnation of one process, and no other acts in it.
 
 use crate::id::ProcessId;
 use crate::laws::ledger::{Law, Ledger};
@@ -7,14 +7,14 @@ use crate::laws::words;
 
 pub(in crate::laws) const SOURCE: &str = "KAFKA-532, KAFKA-1096";
 
-/// Who claimed which epoch.
+/// The process and incarnation that claimed each epoch.
 #[derive(Clone, Debug, Default)]
 pub(in crate::laws) struct OnePerEpoch {
     claims: Vec<(i32, ProcessId, u32)>,
 }
 
 impl OnePerEpoch {
-    /// Judges a `ControllerBegin`, or a `ControllerActed`: who acts in an epoch claims it.
+    /// Checks a `ControllerBegin` or a `ControllerActed`. Acting in an epoch counts as claiming it.
     pub(in crate::laws) fn on_claim(&mut self, epoch: i32, incarnation: u32, views: Views<'_>, ledger: &mut Ledger) {
         ledger.judged(Law::OnePerEpoch, 1);
         let process = views.process;
@@ -23,11 +23,11 @@ impl OnePerEpoch {
             Some((_, other, life)) if (*other, *life) != (process, incarnation) => {
                 ledger.breach(Law::OnePerEpoch, None, views.at, process, || {
                     let (process, other) = (views.who(), views.roster.process_name(*other));
-                    let what = format!("{process} is controller in epoch {epoch}, which {other} has claimed");
+                    let what = format!("{process} is controller in epoch {epoch}, which {other} has already claimed");
                     let claims = self.claims.iter().map(|(epoch, process, life)| {
-                        format!("epoch {epoch} by {} in life {life}", views.roster.process_name(*process))
+                        format!("epoch {epoch} by {} (incarnation {life})", views.roster.process_name(*process))
                     });
-                    (what, format!("lives {incarnation} and {life}; all claims: {}", words::list(claims)))
+                    (what, format!("incarnations {incarnation} and {life}; all claims: {}", words::list(claims)))
                 });
             }
             Some(_) => {}

@@ -1,5 +1,5 @@
-//! C-RELOAD-ON-ELECTION: a new controller knows of every partition what the store said at its election, or something newer;
-//! nothing is carried over from an earlier term.
+//! C-RELOAD-ON-ELECTION: a new controller loads each partition's state as of its election or later. Nothing is carried
+//! over from an earlier term.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
@@ -8,14 +8,14 @@ use crate::observation::ServedState;
 
 pub(in crate::laws) const SOURCE: &str = "KAFKA-5310";
 
-/// At each election the version of each partition's stored state.
+/// The version of each partition's stored state at each election.
 #[derive(Clone, Debug, Default)]
 pub(in crate::laws) struct Reload {
     elections: Vec<(i32, Vec<Option<i32>>)>,
 }
 
 impl Reload {
-    /// A controller was elected: its epoch is stored.
+    /// Records a controller election, once its epoch is stored.
     pub(in crate::laws) fn on_election(&mut self, views: Views<'_>) {
         let Some(epoch) = views.store.controller_epoch() else { return };
         let partitions = 0..views.roster.facts.partitions.len();
@@ -26,7 +26,7 @@ impl Reload {
         self.elections.push((epoch, partitions.map(version).collect()));
     }
 
-    /// Judges what the controller of `epoch` has read.
+    /// Checks the states that the controller of `epoch` has loaded.
     pub(in crate::laws) fn on_loaded(&self, epoch: i32, states: &[ServedState], views: Views<'_>, ledger: &mut Ledger) {
         let Some((_, versions)) = self.elections.iter().rfind(|(elected, _)| *elected == epoch) else { return };
         let mut known = vec![None; versions.len()];
@@ -42,13 +42,14 @@ impl Reload {
             }
             ledger.breach(Law::ReloadOnElection, None, views.at, views.process, || {
                 let name = views.roster.name(partition);
-                let what = format!("the controller of epoch {epoch} knows version {} of {name}", words::or_none(known));
+                let what =
+                    format!("the controller of epoch {epoch} loaded stale version {} of {name}", words::or_none(known));
                 let stored = words::or_none(*at_election);
-                (what, format!("at its election {stored} was stored; {}", views.partition_state(partition)))
+                (what, format!("version {stored} was stored at its election; {}", views.partition_state(partition)))
             });
         }
     }
 }
 
-/// Elections whose failover may still be under way.
+/// Number of recent elections kept, since their failover may still be in progress.
 const REMEMBERED: usize = 8;

@@ -1,5 +1,5 @@
-//! C-STALE-REQUEST-REJECTED: a broker applies no control request that names an older controller epoch, or an older broker
-//! epoch than its own. A larger broker epoch is fine: the broker may not have heard yet of its own registration.
+//! C-STALE-REQUEST-REJECTED: a broker rejects control requests with a stale controller epoch or broker epoch. A higher
+//! broker epoch is accepted, because the broker may not have learned of its own registration yet.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
@@ -7,7 +7,7 @@ use crate::observation::Observation;
 
 pub(in crate::laws) const SOURCE: &str = "KIP-380, KIP-570";
 
-/// Judges an applied `ControlRequest`.
+/// Checks an applied `ControlRequest`.
 pub(in crate::laws) fn judge(what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
     let Observation::ControlRequest {
         request,
@@ -27,10 +27,10 @@ pub(in crate::laws) fn judge(what: &Observation, views: Views<'_>, ledger: &mut 
         return;
     }
     ledger.breach(Law::StaleRequestRejected, None, views.at, views.process, || {
-        let what = format!("a stale {request:?} of controller {controller} was applied");
+        let what = format!("a stale {request:?} from controller {controller} was applied");
         let state = format!(
-            "broker epoch {broker_epoch} against {known_broker_epoch}, controller epoch {controller_epoch} against \
-             {known_controller_epoch}"
+            "broker epoch {broker_epoch} (current: {known_broker_epoch}), controller epoch {controller_epoch} \
+                         (current: {known_controller_epoch})"
         );
         (what, state)
     });

@@ -1,9 +1,11 @@
-//! C-EPOCH-MONOTONIC, C-ISR-CHANGE-CAS, C-NO-ELECT-OUTSIDE and C-ATOMIC-BATCH: how one stored state of a partition may follow
-//! on another.
+//! C-EPOCH-MONOTONIC, C-ISR-CHANGE-CAS, C-NO-ELECT-OUTSIDE and C-ATOMIC-BATCH: the legal transitions between stored
+//! states of a partition.
 //!
-//! Epochs never fall and each write raises the partition epoch by one. Within a leader epoch only its leader changes the ISR,
-//! so the leader stays. A new leader comes from the ISR before, or from the replicas that are eligible beside an empty one. And a controller computes a state from the one that is
-//! stored: with a new leader epoch nobody comes back who had left, however many changes it decided on together.
+//! - Epochs never decrease, and each write increments the partition epoch by one.
+//! - Within a leader epoch only the leader changes the ISR, so the leader stays the same.
+//! - A new leader comes from the previous ISR or, if that is empty, from the eligible leader replicas.
+//! - The controller derives each state from the stored one, so a new leader epoch never restores a replica that had
+//!   left the ISR, however many changes are batched.
 
 use crate::kafka::protocol::LeaderAndIsr;
 use crate::laws::ledger::{Law, Ledger, Permit};
@@ -13,26 +15,26 @@ use crate::laws::views::store::Reserve;
 
 pub(in crate::laws) const SOURCE: &str = "hachikuji/kafka-specification; KIP-380, KIP-497, KIP-966; KAFKA-13173";
 
-/// The controller epoch that was stored last.
+/// The last stored controller epoch.
 #[derive(Clone, Debug, Default)]
 pub(in crate::laws) struct Transitions {
     controller_epoch: Option<i32>,
 }
 
 impl Transitions {
-    /// Judges a new stored controller epoch.
+    /// Checks a new stored controller epoch.
     pub(in crate::laws) fn on_controller_epoch(&mut self, views: Views<'_>, ledger: &mut Ledger) {
         let Some(epoch) = views.store.controller_epoch() else { return };
         ledger.judged(Law::EpochMonotonic, 1);
         if let Some(before) = self.controller_epoch.replace(epoch).filter(|before| *before > epoch) {
             ledger.breach(Law::EpochMonotonic, None, views.at, views.process, || {
-                (format!("controller epoch {epoch} is stored after {before}"), views.history.summary())
+                (format!("the stored controller epoch went back to {epoch} from {before}"), views.history.summary())
             });
         }
     }
 }
 
-/// Judges a new stored state of a partition.
+/// Checks a partition's new stored state.
 pub(in crate::laws) fn judge(
     partition: usize,
     (before, reserve): (Option<&LeaderAndIsr>, &Reserve),
@@ -40,7 +42,7 @@ pub(in crate::laws) fn judge(
     views: Views<'_>,
     ledger: &mut Ledger,
 ) {
-    // A partition that is created anew begins at version 0.
+    // A recreated partition starts at version 0.
     let Some(before) = before.filter(|_| now.partition_epoch > 0) else { return };
     let mut breach = |law, permit, what: &str| {
         ledger.breach(law, permit, views.at, views.process, || {
@@ -50,12 +52,12 @@ pub(in crate::laws) fn judge(
                 format!("leader {leader} epoch {} isr {:?} version {}", s.leader_epoch, isr(s), s.partition_epoch)
             };
             let what =
-                format!("{what}: {} followed on by {}: {}", views.roster.name(partition), show(before), show(now));
+                format!("{what}: {} changed from ({}) to ({})", views.roster.name(partition), show(before), show(now));
             (what, views.partition_state(partition))
         });
     };
     if now.leader_epoch < before.leader_epoch || now.partition_epoch != before.partition_epoch + 1 {
-        breach(Law::EpochMonotonic, None, "an epoch fell or a version was left out");
+        breach(Law::EpochMonotonic, None, "an epoch decreased or a version was skipped");
     }
     let elected = now.leader_epoch > before.leader_epoch;
     if !elected && now.leader != before.leader {
@@ -65,14 +67,14 @@ pub(in crate::laws) fn judge(
         let permit = if views.roster.facts.unclean_election {
             Some(Permit::UncleanElection)
         } else {
-            // The same record may take out who had to go first: a replica that came back without its newest records.
+            // The same record may also remove a replica that restarted without its latest records.
             (reserve.last_known_leader == now.leader).then_some(Permit::LastKnownLeader)
         };
         breach(Law::NoElectOutside, permit, "the new leader was not in the ISR");
     }
     let back = |id| !before.isr.contains(id) && now.leader != Some(*id);
     if elected && now.isr.iter().any(back) {
-        breach(Law::AtomicBatch, None, "a new leader epoch brings a replica back into the ISR");
+        breach(Law::AtomicBatch, None, "a new leader epoch restored a replica to the ISR");
     }
     ledger.judged(Law::EpochMonotonic, 1);
     ledger.judged(if elected { Law::AtomicBatch } else { Law::IsrChangeCas }, 1);

@@ -1,5 +1,5 @@
-//! C-ZOMBIE-NO-EFFECT: once a newer controller epoch is stored, no guarded write of an older one is accepted; and a broker
-//! that knows a newer one applies no request of an older one. Sending them is fine.
+//! C-ZOMBIE-NO-EFFECT: once a newer controller epoch is stored, guarded writes from an older one are rejected, and so
+//! are its requests at brokers that know the newer epoch. Sending them is allowed.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
@@ -7,16 +7,17 @@ use crate::observation::Observation;
 
 pub(in crate::laws) const SOURCE: &str = "KAFKA-6082, KAFKA-3083";
 
-/// Judges a `ControllerEffect` or an applied `ControlRequest`.
+/// Checks a `ControllerEffect` or an applied `ControlRequest`.
 pub(in crate::laws) fn judge(what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
     match what {
         Observation::ControllerEffect { epoch, path, zxid } => {
-            // The effect is reported when its answer arrives; what counts is its place in the order of transactions.
+            // The effect is observed when the response arrives, but its position in the transaction order is what
+            // counts.
             let Some(stored) = views.store.controller_epoch_before(zxid.0) else { return };
             ledger.judged(Law::ZombieNoEffect, 1);
             if stored > *epoch {
                 ledger.breach(Law::ZombieNoEffect, None, views.at, views.process, || {
-                    let what = format!("the store accepted a write of controller epoch {epoch} to {path}");
+                    let what = format!("a write from stale controller epoch {epoch} to {path} was accepted");
                     (what, format!("transaction {zxid}; epoch {stored} was stored before it"))
                 });
             }
@@ -32,8 +33,10 @@ pub(in crate::laws) fn judge(what: &Observation, views: Views<'_>, ledger: &mut 
             ledger.judged(Law::ZombieNoEffect, 1);
             if controller_epoch < known_controller_epoch {
                 ledger.breach(Law::ZombieNoEffect, None, views.at, views.process, || {
-                    let what =
-                        format!("{request:?} of controller {controller} in epoch {controller_epoch} was applied");
+                    let what = format!(
+                        "{request:?} from controller {controller} with stale epoch {controller_epoch} was \
+                             applied"
+                    );
                     (what, format!("the broker knew epoch {known_controller_epoch}"))
                 });
             }

@@ -1,12 +1,14 @@
-//! M-CHECKPOINT-SAFE: who goes on at a checkpoint passes no record by that it has not read. M-CHECKPOINT-IN-LOG: a checkpoint lies within
-//! the copy. M-CHECKPOINT-MONOTONIC: it goes back only if the group went back at the source, or if the target has lost the copies between.
+//! M-CHECKPOINT-SAFE: a group that resumes from a checkpoint skips no unread record. M-CHECKPOINT-IN-LOG: a checkpoint
+//! does not exceed the remote topic's end offset. M-CHECKPOINT-MONOTONIC: a checkpoint moves back only if the group
+//! rewound at the source, or the target lost the records in between.
 //!
-//! While a restarted task copies again, the newest known point is that of a second copy, and the records behind it have only their
-//! first one, further up. Whoever goes on at the checkpoint then passes them by. That mends itself when the task has caught up, so that it
-//! counts when the group does go on at the target, and at the end: if the source is lost before, it stays.
+//! While a restarted task is mirroring duplicates, the latest offset sync points at a duplicate, and the records after
+//! it exist only at earlier offsets. A group that resumes from that checkpoint skips them. This resolves when the task
+//! catches up, so it is checked only at failover and at the end of the run. If the source is lost first, it never
+//! resolves.
 //!
-//! A target that has lost copies is beyond what a mirror promises: a checkpoint is written anew only if it lies further on
-//! (`MirrorCheckpointTask.checkpointIsMoreRecent`), or if the group has gone back.
+//! MirrorMaker 2 gives no guarantee if the target loses records: it rewrites a checkpoint only if the new one is
+//! further ahead (`MirrorCheckpointTask.checkpointIsMoreRecent`) or the group has rewound.
 
 use super::copies::Copies;
 use crate::id::{Group, ProcessId, TopicPartition};
@@ -17,16 +19,16 @@ use crate::time::Instant;
 
 pub(in crate::laws) const SOURCE: &str = "KAFKA-12468, KAFKA-10048, KAFKA-12635, KAFKA-13659, KAFKA-15905";
 
-/// Where a group would go on.
+/// A group's offset at the source and its translation to the target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Checkpoint {
-    /// The next record that it reads at the source.
+    /// The next offset that the group reads at the source.
     pub(super) upstream: u64,
     pub(super) downstream: u64,
     pub(super) at: Instant,
 }
 
-/// A checkpoint was written.
+/// Checks a newly written checkpoint.
 pub(super) fn on_checkpoint(
     copies: &Copies,
     (group, name): (&Group, TopicPartition),
@@ -38,8 +40,10 @@ pub(super) fn on_checkpoint(
     ledger.judged(Law::CheckpointInLog, 1);
     if downstream > copies.end() {
         ledger.breach(Law::CheckpointInLog, permit(copies), seen.at, seen.process, || {
-            let what = format!("group {group} would go on at {downstream} of the copy of {name}, which ends before");
-            (what, format!("the copy ends at {}", copies.end()))
+            let what = format!(
+                "group {group} would resume at offset {downstream} in the remote topic of {name}, beyond its end"
+            );
+            (what, format!("the remote topic ends at offset {}", copies.end()))
         });
     }
     let Some(before) = before else { return };
@@ -51,7 +55,7 @@ pub(super) fn on_checkpoint(
                 "the checkpoint of group {group} in {name} went back from {} to {downstream}",
                 before.downstream
             );
-            (what, format!("the group itself went from {} to {upstream}", before.upstream))
+            (what, format!("the group's source offset went from {} to {upstream}", before.upstream))
         });
     }
 }
@@ -60,7 +64,7 @@ fn permit(copies: &Copies) -> Option<Permit> {
     copies.lost().map(|_| Permit::LossyTarget)
 }
 
-/// A group begins to read a copy at the position that the mirror gave it.
+/// Checks a group that starts reading a remote topic at its translated offset.
 pub(super) fn on_fail_over(
     copies: &Copies,
     (group, name): (&Group, TopicPartition),
@@ -72,19 +76,19 @@ pub(super) fn on_fail_over(
     if let Some((skipped, copy)) = copies.passed_by(upstream, downstream) {
         ledger.breach(Law::CheckpointSafe, permit(copies), seen.at, seen.process, || {
             let why = match copies.repeats() {
-                true => "a restarted mirror had not caught up when it last moved the group",
-                false => "the mirror had given the group no position there",
+                true => "a restarted mirror task had not caught up when it last synced the group's offset",
+                false => "the mirror had not synced an offset for the group",
             };
             let what = format!(
-                "group {group} goes on at {downstream} of the copy of {name} and passes record {skipped} by, whose only copy is at \
-                 {copy}: {why}"
+                "group {group} resumed at offset {downstream} in the remote topic of {name} and skipped source offset \
+                                 {skipped}, which is only at remote offset {copy}: {why}"
             );
-            (what, format!("at the source the group was to read {upstream} next"))
+            (what, format!("the group's next offset at the source was {upstream}"))
         });
     }
 }
 
-/// Looks at the last checkpoint of a group when the run ends.
+/// Checks a group's last checkpoint at the end of the run.
 pub(super) fn finish(
     copies: &Copies,
     (group, name): (&Group, TopicPartition),
@@ -92,7 +96,7 @@ pub(super) fn finish(
     (now, start): (Instant, Instant),
     ledger: &mut Ledger,
 ) {
-    // A source that has lost records counts their offsets once more.
+    // A source that has lost records reuses their offsets.
     if !copies.is_whole() {
         return;
     }
@@ -101,10 +105,11 @@ pub(super) fn finish(
     if let Some((skipped, copy)) = copies.passed_by(upstream, downstream) {
         ledger.breach(Law::CheckpointSafe, permit(copies), now, ProcessId(0), || {
             let what = format!(
-                "group {group} would go on at {downstream} of the copy of {name} and pass record {skipped} by, whose only copy is at \
-                 {copy}: a restarted mirror had not caught up when the group's position was translated"
+                "group {group} would resume at offset {downstream} in the remote topic of {name} and skip source \
+                                 offset {skipped}, which is only at remote offset {copy}: a restarted mirror task had not caught up \
+                                 when the group's offset was translated"
             );
-            (what, format!("translated at {}, when the group was to read {upstream}", words::moment(at, start)))
+            (what, format!("translated at {}, when the group's source offset was {upstream}", words::moment(at, start)))
         });
     }
 }

@@ -1,31 +1,31 @@
-//! What is known of a partition and its copy.
+//! Tracks which records of a source partition have reached its remote partition.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::id::{ProcessId, ValueId};
 use crate::time::Instant;
 
-/// A partition of the source, by offsets.
+/// Mirroring state of one source partition, by offset.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Copies {
-    /// Acknowledged records that the target does not have: which, and since when.
+    /// Acknowledged records that the target lacks, with their acknowledgement times.
     missing: BTreeMap<u64, (ValueId, Instant)>,
-    /// The same by age: a mirror that is cut off for an hour is looked at every second.
+    /// The same records by age, since the lag is sampled every second even during an hour-long outage.
     waiting: BTreeSet<(Instant, u64)>,
-    /// Offsets that the target has, as runs from first to last; nearly always one.
+    /// Source offsets that the target has, as inclusive ranges; nearly always a single range.
     copied: Vec<(u64, u64)>,
-    /// From where on each worker may copy something that is there already.
+    /// The offset from which each worker may mirror duplicates.
     goes_on: BTreeMap<ProcessId, u64>,
-    /// Which records stand where at the target, in the order in which they were copied.
+    /// Mapping from source to target offsets, in mirroring order.
     runs: Vec<Run>,
-    /// When the target was last seen to have lost the end of its copy, and where that ended then.
+    /// The last time that the remote partition was seen truncated, and its end offset then.
     lost: Option<(Instant, u64)>,
-    /// The offset behind the last copy.
+    /// End offset of the remote partition.
     end: u64,
-    /// Nobody copies what stands below. A worker that has been here before goes on behind this offset, if the source has lost its end: positions of mirrors name no
-    /// epoch, so that nobody finds out that other records stand below.
+    /// Records below this offset are never mirrored. If the source truncates its log, a worker that had read further
+    /// resumes here: mirror offsets carry no leader epoch, so the divergence goes undetected.
     unseen: u64,
-    /// The newest leader epoch of the source.
+    /// The source's latest leader epoch.
     epoch: i32,
 }
 
@@ -38,7 +38,7 @@ struct Run {
 }
 
 impl Copies {
-    /// A producer of the source was told that a record stands there.
+    /// Records an acknowledgement to a producer at the source.
     pub(super) fn acknowledged(&mut self, offset: u64, value: ValueId, at: Instant) {
         if !self.has(offset) && offset >= self.unseen {
             self.forget(offset);
@@ -47,21 +47,22 @@ impl Copies {
         }
     }
 
-    /// A worker found a record at an offset. If it is not the one that was acknowledged there, the source has lost that.
+    /// Records that a worker read `found` at `offset`. If another record was acknowledged there, the source has lost
+    /// it.
     pub(super) fn read(&mut self, offset: u64, found: ValueId) {
         if self.missing.get(&offset).is_some_and(|(value, _)| *value != found) {
             self.forget(offset);
         }
     }
 
-    /// Nobody waits for a record any more.
+    /// Stops waiting for the record at `offset`.
     fn forget(&mut self, offset: u64) {
         if let Some((_, since)) = self.missing.remove(&offset) {
             self.waiting.remove(&(since, offset));
         }
     }
 
-    /// Retention deleted what stood below.
+    /// Drops the records that retention has deleted.
     pub(super) fn deleted_below(&mut self, log_start: u64) {
         if self.missing.first_key_value().is_some_and(|(first, _)| *first < log_start) {
             self.missing = self.missing.split_off(&log_start);
@@ -69,8 +70,8 @@ impl Copies {
         }
     }
 
-    /// The source goes on at `end` in a new epoch: what stood there or behind it is lost to it, and nobody looks for its copies. Returns
-    /// whether the epoch is new.
+    /// Handles a source leader that starts `epoch` at offset `end`. The source has lost any records from there on, so
+    /// they are no longer expected at the target. Returns false if the epoch is stale.
     pub(super) fn source_ends_at(&mut self, epoch: i32, end: u64) -> bool {
         if epoch < self.epoch {
             return false;
@@ -92,7 +93,7 @@ impl Copies {
         true
     }
 
-    /// A mirror without stored positions begins there: `auto.offset.reset` is `latest`.
+    /// Records the start offset of a mirror with no committed offsets and `auto.offset.reset=latest`.
     pub(super) fn begins_late(&mut self, from: u64) {
         if self.copied.is_empty() {
             self.unseen = self.unseen.max(from);
@@ -100,17 +101,17 @@ impl Copies {
         }
     }
 
-    /// A worker goes on from there, whatever it did before.
+    /// Sets the offset from which a worker continues.
     pub(super) fn begins(&mut self, worker: ProcessId, from: u64) {
         self.goes_on.insert(worker, from);
     }
 
-    /// From where on a worker may copy.
+    /// Returns the offset from which a worker continues.
     pub(super) fn goes_on(&self, worker: ProcessId) -> u64 {
         self.goes_on.get(&worker).copied().unwrap_or(0)
     }
 
-    /// The target acknowledged a copy. Returns whether it is the first.
+    /// Records that the target acknowledged a mirrored record. Returns false for a duplicate.
     pub(super) fn copied(&mut self, worker: ProcessId, offset: u64) -> bool {
         self.begins(worker, offset + 1);
         self.forget(offset);
@@ -127,7 +128,7 @@ impl Copies {
         true
     }
 
-    /// The target has written something there. What was at that place or behind it before is lost: a log only grows.
+    /// Records a write at `downstream` in the target. Anything previously at or after that offset was truncated.
     pub(super) fn grows(&mut self, downstream: u64, now: Instant) {
         let end = std::mem::replace(&mut self.end, downstream + 1);
         if downstream < end {
@@ -139,7 +140,7 @@ impl Copies {
         }
     }
 
-    /// The copy of a record stands there.
+    /// Records that source offset `upstream` was mirrored to `downstream`.
     pub(super) fn stands_at(&mut self, upstream: u64, downstream: u64, now: Instant) {
         self.grows(downstream, now);
         match self.runs.last_mut() {
@@ -150,29 +151,30 @@ impl Copies {
         }
     }
 
-    /// Whether some records have a second copy, or the order is another one than in the source.
+    /// Returns whether the target has duplicates or a different order than the source.
     pub(super) fn repeats(&self) -> bool {
         self.runs.len() > 1
     }
 
-    /// The offset behind the last copy.
+    /// Returns the end offset of the remote partition.
     pub(super) fn end(&self) -> u64 {
         self.end
     }
 
-    /// Whether every record of the source was to be copied: it has not lost any, and the mirror began with the first.
+    /// Returns whether every source record should be mirrored: the source lost none, and mirroring began at the first.
     pub(super) fn is_whole(&self) -> bool {
         self.unseen == 0
     }
 
-    /// When the target was last seen to have lost the end of its copy, and where that ended then.
+    /// Returns the last time that the remote partition was seen truncated, and its end offset then.
     pub(super) fn lost(&self) -> Option<(Instant, u64)> {
         self.lost
     }
 
-    /// The first record from `upstream` on that nobody finds who reads the copy from `downstream` on, with where it stands.
+    /// Returns the source and target offsets of the first record from `upstream` on that a consumer misses if it starts
+    /// at `downstream`.
     pub(super) fn passed_by(&self, upstream: u64, downstream: u64) -> Option<(u64, u64)> {
-        // What is found: the parts of the runs from `downstream` on, as records from first to behind the last.
+        // The half-open ranges of source offsets that such a consumer reads.
         let found: Vec<(u64, u64)> = self.runs.iter().filter_map(|run| run.from(downstream)).collect();
         let missed = |run: &Run| {
             let behind = run.upstream + run.length.min(downstream.saturating_sub(run.downstream));
@@ -185,8 +187,8 @@ impl Copies {
         self.runs.iter().filter_map(missed).min()
     }
 
-    /// How many records a group reads again that has read the source up to `upstream` and goes on at `downstream`, and how far that is
-    /// from the end of what is copied. `None` where records have a second copy.
+    /// Returns how many records a group re-reads if it has read the source up to `upstream` and resumes at
+    /// `downstream`, and its distance from the end of the mirrored records. `None` if the target has duplicates.
     pub(super) fn read_again(&self, upstream: u64, downstream: u64) -> Option<(u64, u64)> {
         let [run] = self.runs.as_slice() else { return None };
         let end = run.upstream + run.length;
@@ -195,30 +197,30 @@ impl Copies {
         Some((read.saturating_sub(goes_on), end - read))
     }
 
-    /// Whether the target has the record at an offset.
+    /// Returns whether the target has the record at this source offset.
     pub(super) fn has(&self, offset: u64) -> bool {
         let next = self.copied.partition_point(|(first, _)| *first <= offset);
         next.checked_sub(1).is_some_and(|before| self.copied[before].1 >= offset)
     }
 
-    /// The largest offset that the target has.
+    /// Returns the highest source offset that the target has.
     pub(super) fn newest(&self) -> Option<u64> {
         self.copied.last().map(|(_, last)| *last)
     }
 
-    /// How many acknowledged records the target does not have, and since when the oldest is acknowledged.
+    /// Returns how many acknowledged records the target lacks, and when the oldest was acknowledged.
     pub(super) fn behind(&self) -> (u64, Option<Instant>) {
         (self.missing.len() as u64, self.waiting.first().map(|(since, _)| *since))
     }
 
-    /// Acknowledged records that the target does not have, by offset, and since when they are acknowledged.
+    /// Returns the offset and acknowledgement time of each record that the target lacks, in offset order.
     pub(super) fn missing(&self) -> impl Iterator<Item = (u64, Instant)> {
         self.missing.iter().map(|(offset, (_, at))| (*offset, *at))
     }
 }
 
 impl Run {
-    /// Its records from an offset of the copy on.
+    /// Returns the range of source offsets mirrored to `downstream` or later.
     fn from(&self, downstream: u64) -> Option<(u64, u64)> {
         let skipped = downstream.saturating_sub(self.downstream);
         (skipped < self.length).then_some((self.upstream + skipped, self.upstream + self.length))
@@ -226,7 +228,7 @@ impl Run {
 }
 
 #[test]
-fn the_oldest_record_that_waits_need_not_be_the_first() {
+fn the_oldest_missing_record_need_not_have_the_lowest_offset() {
     let mut copies = Copies::default();
     let at = |second| Instant::ZERO + crate::time::Span::from_secs(second);
     for (offset, second) in [(0, 5), (1, 3), (2, 4), (3, 9)] {
@@ -244,19 +246,19 @@ fn the_oldest_record_that_waits_need_not_be_the_first() {
 }
 
 #[test]
-fn who_goes_on_behind_a_second_copy_misses_what_has_only_a_first_one() {
+fn resuming_after_a_duplicate_skips_records_mirrored_only_once() {
     let mut copies = Copies::default();
     (0..100).for_each(|offset| copies.stands_at(offset, offset, Instant::ZERO));
     assert_eq!((copies.passed_by(40, 40), copies.passed_by(40, 41), copies.end()), (None, Some((40, 40)), 100));
-    // A restarted task copies from 30 on, and has come to 50.
+    // A restarted task mirrors from offset 30 and has reached 50.
     (30..50).for_each(|offset| copies.stands_at(offset, offset + 70, Instant::ZERO));
-    assert_eq!(copies.passed_by(45, 115), Some((50, 50)), "the records from 50 on stand before");
+    assert_eq!(copies.passed_by(45, 115), Some((50, 50)), "records from 50 on are only at earlier offsets");
     (50..100).for_each(|offset| copies.stands_at(offset, offset + 70, Instant::ZERO));
     assert_eq!(copies.passed_by(45, 115), None);
 }
 
 #[test]
-fn what_the_source_has_lost_is_another_record_when_it_comes_again() {
+fn an_offset_reused_after_source_truncation_is_a_new_record() {
     let (mut copies, worker) = (Copies::default(), ProcessId(1));
     for offset in 0..10 {
         copies.copied(worker, offset);
@@ -264,16 +266,16 @@ fn what_the_source_has_lost_is_another_record_when_it_comes_again() {
     }
     copies.acknowledged(10, ValueId(10), Instant::ZERO);
     assert_eq!([copies.source_ends_at(2, 7), copies.source_ends_at(1, 3)], [true, false]);
-    assert_eq!((copies.copied.clone(), copies.behind().0), (vec![(0, 6)], 0), "an old epoch says nothing");
+    assert_eq!((copies.copied.clone(), copies.behind().0), (vec![(0, 6)], 0), "a stale epoch is ignored");
     assert_eq!((copies.passed_by(5, 8), copies.passed_by(7, 10), copies.end()), (Some((5, 5)), None, 10));
     assert!(copies.copied(worker, 7));
     copies.acknowledged(8, ValueId(108), Instant::ZERO);
     copies.acknowledged(10, ValueId(110), Instant::ZERO);
-    assert_eq!(copies.behind().0, 1, "a restarted mirror goes on at 10");
+    assert_eq!(copies.behind().0, 1, "a restarted mirror resumes at 10");
 }
 
 #[test]
-fn runs_of_copied_offsets_grow_together() {
+fn adjacent_ranges_of_mirrored_offsets_merge() {
     let mut copies = Copies::default();
     let worker = ProcessId(1);
     for (offset, first) in [(5, true), (7, true), (6, true), (6, false), (4, true), (9, true), (0, true), (8, true)] {

@@ -1,5 +1,5 @@
-//! M-DUPLICATE-BOUND: what a worker copies again lies behind the position from which it went on. So a crash costs at most what was
-//! copied since the positions were stored last.
+//! M-DUPLICATE-BOUND: a worker mirrors duplicates only from the offset at which it resumed. A crash therefore
+//! duplicates at most the records mirrored since the last offset commit.
 
 use super::copies::Copies;
 use crate::id::TopicPartition;
@@ -13,7 +13,8 @@ pub(super) fn on_copy(copies: &Copies, name: TopicPartition, offset: u64, seen: 
     let from = copies.goes_on(seen.process);
     if offset < from && copies.has(offset) {
         ledger.breach(Law::MirrorDuplicateBound, None, seen.at, seen.process, || {
-            let what = format!("record {offset} of {name} was copied again by a worker that went on from {from}");
+            let what =
+                format!("offset {offset} of {name} was mirrored again by a worker that had resumed at offset {from}");
             (what, format!("the target has records up to {:?}", copies.newest()))
         });
     }

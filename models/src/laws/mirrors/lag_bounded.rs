@@ -1,5 +1,5 @@
-//! M-LAG-BOUNDED: no more acknowledged records are missing at the target, and none for longer, than the scenario allows: what is lost
-//! if the source is lost.
+//! M-LAG-BOUNDED: mirroring lag, in records and in time, stays within the scenario's limits. This is the data that
+//! would be lost with the source (RPO).
 
 use super::{Lag, MirrorFacts};
 use crate::id::ProcessId;
@@ -20,10 +20,10 @@ pub(super) fn look(facts: &MirrorFacts, lag: Lag, now: Instant, why: impl FnOnce
     if let Some(bound) = too_old.or(too_many) {
         ledger.breach(Law::LagBounded, None, now, ProcessId(0), || {
             let what = format!(
-                "the mirror is {records} records behind, the oldest acknowledged {age} ago; allowed are {bound}. {}",
+                "mirroring lag is {records} records, the oldest acknowledged {age} ago (limit: {bound}); {}",
                 why()
             );
-            (what, format!("looked at {}", words::moment(now, facts.start)))
+            (what, format!("sampled at {}", words::moment(now, facts.start)))
         });
     }
 }

@@ -1,8 +1,7 @@
-//! Laws on mirrors: how what a source acknowledges comes to its copy in another cluster. They look at producers of the source and at the
-//! clients of the flow's workers.
+//! Invariants on MirrorMaker 2: how records acknowledged at the source reach the target cluster. They observe the
+//! source's producers and the clients of the flow's workers.
 //!
-//! Records are told apart by their offsets in the source, never by their number at the target: duplicates would hide what is missing
-//! there.
+//! Records are identified by source offset and never counted at the target, where duplicates would hide gaps.
 
 pub(super) mod caught_up;
 pub(super) mod checkpoint_safe;
@@ -27,66 +26,66 @@ use crate::kafka::config::Acks;
 use crate::observation::{Observation, Observed};
 use crate::time::{Instant, Span};
 
-/// What is known of a flow.
+/// Description of a mirroring flow.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MirrorFacts {
-    /// The partitions that are copied, as the source calls them, ascending.
+    /// The mirrored partitions, by their source names, in ascending order.
     pub partitions: Vec<TopicPartition>,
-    /// Their copies, in the same order.
+    /// Their remote partitions, in the same order.
     pub copies: Vec<TopicPartition>,
-    /// The cluster that the copies are in, if they keep the names of their topics: then records tell whose they are.
+    /// The target cluster, if topics keep their names. Record values then identify their origin.
     pub keeps_names_in: Option<ClusterId>,
-    /// How many acknowledged records may be missing at the target.
+    /// Maximum number of acknowledged records missing at the target.
     pub most_records: Option<u64>,
-    /// For how long an acknowledged record may be missing there.
+    /// Maximum time that an acknowledged record may be missing at the target.
     pub longest: Option<Span>,
     /// `offset.lag.max`.
     pub lag_max: u64,
-    /// For how long a group's position may wait to be translated.
+    /// Maximum time until a group's committed offset is translated.
     pub translated_within: Span,
-    /// How long workers may need to take up their tasks when the faults are over, and to catch up.
+    /// Time allowed after the last fault for workers to resume their tasks and catch up.
     pub recovery: Span,
-    /// Laws that are known to be broken.
+    /// Invariants with known violations.
     pub known_breaches: Vec<Law>,
-    /// When start-up is over; lag counts from then on.
+    /// End of the warm-up. Lag is measured from here.
     pub start: Instant,
 }
 
-/// How far a mirror was behind at a moment.
+/// Mirroring lag at one moment.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Lag {
-    /// How many acknowledged records were missing at the target.
+    /// Number of acknowledged records missing at the target.
     pub records: u64,
-    /// How long ago the oldest of them was acknowledged.
+    /// Time since the oldest of them was acknowledged.
     pub age: Span,
 }
 
-/// What a flow came to in numbers.
+/// Metrics of a mirroring flow.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MirrorFigures {
-    /// Records that the target has, each counted once.
+    /// Distinct records mirrored.
     pub copied: u64,
-    /// Records that it was given again.
+    /// Duplicates mirrored.
     pub duplicates: u64,
-    /// Acknowledged records that it did not have in the end.
+    /// Acknowledged records missing at the target at the end.
     pub missing: u64,
-    /// The lag once a second, from the end of start-up on.
+    /// The lag, sampled once a second after the warm-up.
     pub lag: Vec<(Instant, Lag)>,
     /// The source's heartbeats at the target.
     pub heartbeats: Heartbeats,
 }
 
-/// What comes to the target every second while a mirror lives, whether or not there is anything else to copy.
+/// Arrival of heartbeats at the target. A running mirror sends one per second, even when there are no other records.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Heartbeats {
-    /// When one came last; `None` if none ever did.
+    /// Time of the last heartbeat; `None` if none arrived.
     pub last: Option<Instant>,
-    /// The longest time without any, from the end of start-up on: when it began, and how long it was.
+    /// Start and length of the longest gap between heartbeats after the warm-up.
     pub silence: Option<(Instant, Span)>,
 }
 
 impl Heartbeats {
-    /// Ends a silence. `start`: of what is measured.
+    /// Ends the current gap. Time before `start` is not measured.
     fn end_silence(&mut self, now: Instant, start: Instant) {
         let Some(since) = self.last.map(|last| last.max(start)).filter(|since| *since < now) else { return };
         if self.silence.is_none_or(|(_, longest)| now - since > longest) {
@@ -95,11 +94,11 @@ impl Heartbeats {
     }
 }
 
-/// Where records stand in the source, which may have one twice if its producer has tried again. Nowhere, if the source has lost them since:
-/// other records have their offsets then.
+/// Source offsets of each value; a producer retry may have written it twice. `None` if the source has since lost the
+/// record and reused its offset.
 type Places = BTreeMap<ValueId, VecDeque<Option<u64>>>;
 
-/// The laws of one flow.
+/// Checks the invariants of one mirroring flow.
 #[derive(Clone, Debug)]
 pub struct MirrorJudge {
     facts: MirrorFacts,
@@ -112,31 +111,31 @@ pub struct MirrorJudge {
     figures: MirrorFigures,
     progress: Progress,
     positions: Positions,
-    /// Groups whose positions at the target are the mirror's work.
+    /// Groups whose offsets at the target were synced by the mirror.
     moved: BTreeSet<Group>,
-    /// Which group a consumer in the target cluster is of.
+    /// The group of each consumer in the target cluster.
     readers: BTreeMap<ProcessId, Group>,
-    /// Which groups have begun to read which copies.
+    /// The remote partitions that each group has started to read.
     gone_on: BTreeSet<Whose>,
-    /// When the mirror was last behind by more than a second.
+    /// The last time that the lag exceeded one second.
     behind: Instant,
-    /// Records copied up to the last look, and between the two before.
+    /// Records mirrored up to the last sample, and in the last sampling interval.
     looked: (u64, u64),
     quiet: Option<Instant>,
 }
 
-/// When something last moved: tells why there is a lag.
+/// The workers' latest activity, used to explain lag.
 #[derive(Clone, Copy, Debug, Default)]
 struct Progress {
     read: Option<Instant>,
     written: Option<Instant>,
-    /// How many tasks the worker runs that told last.
+    /// Number of tasks on the worker that reported last.
     tasks: Option<u16>,
     held_back_until: Option<Instant>,
 }
 
 impl MirrorJudge {
-    /// Of a flow that has not begun.
+    /// Creates a checker for a flow that has not started.
     pub fn new(facts: MirrorFacts) -> Self {
         Self {
             ledger: Ledger::new(&facts.known_breaches, Sight::all()),
@@ -156,7 +155,7 @@ impl MirrorJudge {
         }
     }
 
-    /// Takes what was observed in the source cluster.
+    /// Handles an observation from the source cluster.
     pub fn observe_source(&mut self, seen: &Observed) {
         match &seen.what {
             Observation::CommitAccepted { group, offsets, .. } => {
@@ -196,7 +195,7 @@ impl MirrorJudge {
         }
     }
 
-    /// Takes what was observed at a consumer in the target cluster.
+    /// Handles an observation from a consumer in the target cluster.
     pub fn observe_reader(&mut self, seen: &Observed) {
         match &seen.what {
             Observation::Subscribe { group, .. } => {
@@ -221,7 +220,7 @@ impl MirrorJudge {
         }
     }
 
-    /// Takes what was observed at one of the flow's workers.
+    /// Handles an observation from one of the flow's workers.
     pub fn observe_worker(&mut self, seen: &Observed) {
         let worker = seen.process;
         match &seen.what {
@@ -301,7 +300,7 @@ impl MirrorJudge {
         }
     }
 
-    /// Measures the lag. To be called about once a second.
+    /// Samples the lag. Call about once a second.
     pub fn look(&mut self, now: Instant) {
         if now < self.facts.start {
             return;
@@ -325,33 +324,33 @@ impl MirrorJudge {
         self.ledger.set_waiver(Some(super::Permit::PermanentlyDegraded));
     }
 
-    /// The faults are over.
+    /// Marks the end of the last fault.
     pub fn quiet_begins(&mut self, now: Instant) {
         self.quiet.get_or_insert(now);
     }
 
-    /// Whether nothing waits that was acknowledged long enough ago to be at the target.
+    /// Returns whether the lag is within that of a healthy mirror.
     pub fn is_caught_up(&self, now: Instant) -> bool {
         self.lag(now).age <= caught_up::PATIENCE
     }
 
-    /// Whether everything that was acknowledged is at the target.
+    /// Returns whether the target has every acknowledged record.
     pub fn has_everything(&self) -> bool {
         self.copies.iter().all(|copies| copies.behind().0 == 0)
     }
 
-    /// When a mirror that has not caught up has broken its promise; `None` before the faults are over.
+    /// Returns the time by which the mirror must have caught up; `None` until the last fault ends.
     pub fn deadline(&self) -> Option<Instant> {
         self.quiet.map(|quiet| quiet + self.facts.recovery)
     }
 
-    /// The first breach.
+    /// Returns whether an invariant was violated.
     pub fn is_broken(&self) -> bool {
         self.ledger.first_violation().is_some()
     }
 
-    /// What the laws on mirrors came to if the run ends now, and the figures. `early`: it broke off, so that nothing can be said of
-    /// what would have come.
+    /// Returns the invariant results and metrics for a run that ends at `now`. If `early`, the run was aborted and
+    /// eventual properties are not checked.
     pub fn finish(mut self, now: Instant, early: bool) -> (Vec<LawReport>, MirrorFigures) {
         let why = self.progress.words(now, self.facts.start);
         self.figures.heartbeats.end_silence(now, self.facts.start);
@@ -360,7 +359,7 @@ impl MirrorJudge {
             no_loss::finish(*name, copies, now, &mut self.ledger);
         }
         if early {
-            self.ledger.not_judged(Law::MirrorCaughtUp, "the run had no quiet phase");
+            self.ledger.not_judged(Law::MirrorCaughtUp, "the run had no recovery phase");
         } else {
             for ((group, at), last) in &self.checkpoints {
                 let whose = (group, self.facts.partitions[*at]);
@@ -369,7 +368,7 @@ impl MirrorJudge {
             caught_up::finish(self.lag(now), self.quiet, now, &why, &mut self.ledger);
         }
         if self.facts.most_records.is_none() && self.facts.longest.is_none() {
-            self.ledger.not_judged(Law::LagBounded, "the scenario gives no bound: `lag` of the mirror");
+            self.ledger.not_judged(Law::LagBounded, "the scenario sets no `lag` limit for the mirror");
         }
         let is_ours = |report: &LawReport| report.judged > 0 || !matches!(report.outcome, Outcome::NotExercised);
         (self.ledger.reports().into_iter().filter(is_ours).collect(), self.figures)
@@ -385,7 +384,7 @@ impl MirrorJudge {
 }
 
 impl Progress {
-    /// What the workers are at.
+    /// Describes the workers' latest activity.
     fn words(self, now: Instant, start: Instant) -> String {
         let Progress { read, written, tasks, held_back_until } = self;
         let moment = |at| words::moment(at, start);
@@ -395,10 +394,10 @@ impl Progress {
         };
         let tasks = match (tasks, held_back_until) {
             (_, Some(until)) if until > now => {
-                format!("tasks are held back until {} (scheduled.rebalance.max.delay.ms)", moment(until))
+                format!("task assignment is delayed until {} (scheduled.rebalance.max.delay.ms)", moment(until))
             }
-            (Some(0) | None, _) => "no task runs".to_owned(),
-            (Some(tasks), _) => format!("tasks that run: {tasks}"),
+            (Some(0) | None, _) => "no tasks are running".to_owned(),
+            (Some(tasks), _) => format!("running tasks: {tasks}"),
         };
         format!("{tasks}; {}, {}", last("read from the source", read), last("written to the target", written))
     }

@@ -1,5 +1,5 @@
-//! M-NO-LOOP: no record comes back to the cluster where it was written first. `DefaultReplicationPolicy` sees to that by the names of
-//! topics; with `IdentityReplicationPolicy` two mirrors copy each other's copies for ever.
+//! M-NO-LOOP: a record is never mirrored back to its original cluster. `DefaultReplicationPolicy` detects cycles from
+//! topic names; with `IdentityReplicationPolicy` two flows mirror each other's records forever.
 
 use crate::id::{ClusterId, TopicPartition, ValueId};
 use crate::laws::ledger::{Law, Ledger};
@@ -11,10 +11,10 @@ pub(super) fn on_copy(target: ClusterId, name: TopicPartition, value: ValueId, s
     ledger.judged(Law::MirrorNoLoop, 1);
     if value.home() == target {
         ledger.breach(Law::MirrorNoLoop, None, seen.at, seen.process, || {
-            let what = format!("a record of {name} was copied back into the cluster where it was written first");
-            let why = "IdentityReplicationPolicy keeps names, so that no mirror knows whose record it copies: with one in each \
-                       direction every record goes round for ever. Let only one direction copy a topic (`topics`), or use \
-                       DefaultReplicationPolicy";
+            let what = format!("a record of {name} was mirrored back to its original cluster");
+            let why = "IdentityReplicationPolicy keeps topic names, so MirrorMaker 2 cannot detect cycles and two \
+                                   opposite flows mirror every record forever. Mirror each topic in one direction only (`topics`), \
+                                   or use DefaultReplicationPolicy";
             (what, why.to_owned())
         });
     }

@@ -1,5 +1,5 @@
-//! M-NO-LOSS: the target has every acknowledged record of the source below the newest one that it has. What retention deleted at the
-//! source, and what the source itself has lost, is not asked for.
+//! M-NO-LOSS: the target has every acknowledged source record below the latest one that it has, except records that the
+//! source deleted by retention or lost.
 
 use super::copies::Copies;
 use crate::id::{ProcessId, TopicPartition};
@@ -15,8 +15,8 @@ pub(super) fn finish(name: TopicPartition, copies: &Copies, now: Instant, ledger
     if let Some((first, _)) = gap.next() {
         let more = gap.count();
         ledger.breach(Law::MirrorNoLoss, None, now, ProcessId(0), || {
-            let what = format!("record {first} of {name} is missing at the target, which has record {newest}");
-            (what, format!("and {more} more below that"))
+            let what = format!("offset {first} of {name} is missing at the target, which has offset {newest}");
+            (what, format!("other missing records below that offset: {more}"))
         });
     }
 }

@@ -1,4 +1,4 @@
-//! M-ORDER: first copies keep the order of the source. After a restart records are copied again, which does not count.
+//! M-ORDER: mirrored records keep the source order. Duplicates after a restart are ignored.
 
 use super::copies::Copies;
 use crate::id::TopicPartition;
@@ -11,8 +11,8 @@ pub(super) fn on_copy(copies: &Copies, name: TopicPartition, offset: u64, seen: 
     ledger.judged(Law::MirrorOrder, 1);
     if let Some(newest) = copies.newest().filter(|newest| *newest > offset && !copies.has(offset)) {
         ledger.breach(Law::MirrorOrder, None, seen.at, seen.process, || {
-            let what = format!("record {offset} of {name} came to the target behind record {newest}");
-            (what, format!("the worker goes on from {}", copies.goes_on(seen.process)))
+            let what = format!("offset {offset} of {name} reached the target after offset {newest}");
+            (what, format!("the worker continues from offset {}", copies.goes_on(seen.process)))
         });
     }
 }

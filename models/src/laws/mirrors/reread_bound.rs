@@ -1,9 +1,9 @@
-//! M-REREAD-BOUND: who fails over reads little again that its group has read.
+//! M-REREAD-BOUND: a group that fails over re-reads a bounded number of records.
 //!
-//! Two known points are `offset.lag.max` records apart, and the store that keeps them lets a position fall back by about its own distance
-//! from the newest one. What a group has committed is to be translated by the round after next. The bound is judged only where little
-//! else counts: the mirror has not been behind meanwhile, every record has one copy, and a coordinator has told the position. One that
-//! has been replaced without knowing it tells of a position that the group has left.
+//! Offset syncs are `offset.lag.max` records apart, and the offset sync store may round an offset down by about its
+//! distance from the latest sync. A committed offset must be translated within two rounds. The bound is checked only in
+//! steady state: the mirror has not lagged, the target has no duplicates, and a coordinator has served the offset. A
+//! deposed coordinator may serve an offset that the group has already passed.
 
 use std::collections::BTreeMap;
 
@@ -16,57 +16,58 @@ use crate::time::{Instant, Span};
 
 pub(in crate::laws) const SOURCE: &str = "KAFKA-14797, KAFKA-15202";
 
-/// What is copied in a burst has fewer known points. A group has read and committed beyond it some time later.
+/// Time without lag before the bound applies. A burst has fewer offset syncs, and groups need time to commit past it.
 pub(super) const STEADY: Span = Span::from_secs(20);
 
-/// A group, and the position of a partition among those that are copied.
+/// A group and the index of a mirrored partition.
 pub(super) type Whose = (Group, usize);
 
-/// Where groups are at the source.
+/// The groups' committed offsets at the source.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Positions {
     committed: BTreeMap<Whose, u64>,
-    /// What is to be translated.
+    /// Offsets awaiting translation.
     due: BTreeMap<Whose, Position>,
 }
 
-/// What may pass from a coordinator's answer until the checkpoint is written.
+/// Maximum time from a coordinator's response until the checkpoint is written.
 const UNDER_WAY: Span = Span::from_secs(5);
 
-/// What a group had committed at a moment, and how far that was from the end of the copy when a coordinator was asked.
+/// A committed offset, and its distance from the end of the mirrored records when it was fetched from a coordinator.
 #[derive(Clone, Copy, Debug)]
 struct Position {
     upstream: u64,
     behind: u64,
     at: Instant,
-    /// When a coordinator told of it first.
+    /// The time at which a coordinator first served it.
     told: Option<Instant>,
 }
 
 impl Positions {
-    /// A coordinator has accepted a position.
+    /// Records a commit that a coordinator accepted.
     pub(super) fn committed(&mut self, whose: Whose, offset: u64) {
         self.committed.insert(whose, offset);
     }
 
-    /// The next record that a group reads at the source, as far as it has committed anything.
+    /// Returns a group's committed offset at the source, or 0.
     pub(super) fn of(&self, whose: &Whose) -> u64 {
         self.committed.get(whose).copied().unwrap_or(0)
     }
 
-    /// A coordinator has told a position.
+    /// Records that a coordinator served a committed offset.
     pub(super) fn told(&mut self, whose: Whose, offset: u64, now: Instant) {
         if let Some(position) = self.due.get_mut(&whose).filter(|position| position.upstream <= offset) {
             position.told.get_or_insert(now);
         }
     }
 
-    /// The mirror is behind: nothing is due.
+    /// Drops all pending checks, because the mirror is lagging.
     pub(super) fn excuse_all(&mut self) {
         self.due.clear();
     }
 
-    /// Judges what is due. `recent` records were copied within the last second, whose known points may be under way.
+    /// Checks the offsets that are due. `recent` records were mirrored in the last second; their offset syncs may be in
+    /// flight.
     pub(super) fn look(
         &mut self,
         facts: &MirrorFacts,
@@ -84,7 +85,8 @@ impl Positions {
                 }
                 continue;
             };
-            // A point is the nearer the less has been copied since, up to the moment of the translation.
+            // The precision of the translation depends on how much has been mirrored since, up to the time of
+            // translation.
             if position.told.is_none()
                 && let Some((_, behind)) = copies.read_again(position.upstream, checkpoint.downstream)
             {
@@ -118,11 +120,10 @@ impl Position {
         let most = 2 * lag_max + 4 * self.behind + recent;
         if again > most {
             ledger.breach(Law::RereadBound, None, now, ProcessId(0), || {
-                let what = format!(
-                    "group {group} would read {again} records of {name} again at the target; at most {most} are due"
-                );
+                let what =
+                    format!("group {group} would re-read {again} records of {name} at the target (limit: {most})");
                 let state = format!(
-                    "it had read the source up to {} {} ago, and would go on at {goes_on}",
+                    "it had read the source up to offset {} as of {} ago, and would resume at offset {goes_on}",
                     self.upstream,
                     now.since(self.at)
                 );

@@ -1,5 +1,5 @@
-//! K-COMMITTED-STABLE, K-LEADER-COMPLETE, K-HW-MONOTONIC and K-NO-TRUNC-BELOW-HW: what the metadata quorum has committed is the same in
-//! every log below its high watermark, and stays; whoever leads holds all of it, and commits from there on.
+//! K-COMMITTED-STABLE, K-LEADER-COMPLETE, K-HW-MONOTONIC and K-NO-TRUNC-BELOW-HW: committed metadata is identical in
+//! every log below its high watermark and never changes. The leader has all of it and commits from there.
 
 use std::collections::BTreeMap;
 
@@ -13,84 +13,87 @@ pub(in crate::laws) const SOURCE: &str =
 /// A voter's log.
 #[derive(Clone, Debug, Default)]
 struct Log {
-    /// At each end of a batch the digest of all up to there.
+    /// Cumulative digest at the end of each batch.
     digests: BTreeMap<u64, u64>,
-    /// Up to where it has been compared with what is committed.
+    /// Offset up to which the log has been compared with the committed log.
     compared: u64,
 }
 
-/// The voters' logs, and what is committed.
+/// The voters' logs and the committed log.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Committed {
     logs: BTreeMap<ProcessId, Log>,
     digests: BTreeMap<u64, u64>,
-    /// The largest high watermark of a leader.
+    /// The highest high watermark of any leader.
     end: u64,
-    /// The newest epoch whose leader has committed anything.
+    /// The latest epoch in which a leader has committed.
     epoch: i32,
 }
 
 impl Committed {
-    /// A voter's log ends here, perhaps earlier than before.
+    /// Records a voter's log end offset, which may have decreased.
     pub(super) fn on_end(&mut self, voter: ProcessId, end: u64) {
         let log = self.logs.entry(voter).or_default();
         log.digests.split_off(&(end + 1));
         log.compared = log.compared.min(end);
     }
 
-    /// The voter's log is gone with its disk. Returns whether it had one.
+    /// Drops the log of a voter that lost its disk. Returns whether it had one.
     pub(super) fn forget(&mut self, voter: ProcessId) -> bool {
         self.logs.remove(&voter).is_some()
     }
 
-    /// Whether more is committed than a log up to `end` can hold.
+    /// Returns whether the committed log extends beyond `end`.
     pub(super) fn exceeds(&self, end: u64) -> bool {
         end < self.end
     }
 
-    /// A voter appended a batch.
+    /// Records a batch that a voter appended.
     pub(super) fn on_append(&mut self, voter: ProcessId, end: u64, digest: u64) {
         self.logs.entry(voter).or_default().digests.insert(end, digest);
     }
 
-    /// A voter's log begins with a snapshot of all up to `end`.
+    /// Records that a voter loaded a snapshot up to `end`.
     pub(super) fn on_snapshot(&mut self, voter: ProcessId, end: u64, digest: u64) {
         self.logs.insert(voter, Log { digests: BTreeMap::from([(end, digest)]), compared: 0 });
     }
 
-    /// Judges that a voter leads in `epoch` with a log up to `end`.
+    /// Checks a voter that becomes leader in `epoch` with a log up to `end`.
     pub(super) fn on_leader(&self, (epoch, end): (i32, u64), views: Views<'_>, ledger: &mut Ledger) {
         ledger.judged(Law::MetadataComplete, 1);
         if end < self.end {
             ledger.breach(Law::MetadataComplete, None, views.at, views.process, || {
-                let what = format!("{} leads the metadata quorum in epoch {epoch} with a log up to {end}", views.who());
-                (what, format!("committed is all up to {}", self.end))
+                let what = format!(
+                    "{} leads the metadata quorum in epoch {epoch}, but its log ends at offset {end}",
+                    views.who()
+                );
+                (what, format!("metadata is committed up to offset {}", self.end))
             });
         }
     }
 
-    /// Judges that a voter cut its log, and knew `high_watermark`.
+    /// Checks a voter's truncation against its own high watermark.
     pub(super) fn on_truncate(&mut self, (to, high_watermark): (u64, u64), views: Views<'_>, ledger: &mut Ledger) {
         self.on_end(views.process, to);
         ledger.judged(Law::MetadataTruncation, 1);
         if to < high_watermark {
             ledger.breach(Law::MetadataTruncation, None, views.at, views.process, || {
-                let what = format!("{} cuts its metadata log down to {to}", views.who());
-                (what, format!("it knew that all up to {high_watermark} is committed"))
+                let what = format!("{} truncated its metadata log to offset {to}", views.who());
+                (what, format!("its high watermark was {high_watermark}"))
             });
         }
     }
 
-    /// Judges a voter's new high watermark, and the epoch in which it leads, if it does. A leader that has not heard of the next one may
-    /// be behind it.
+    /// Checks a voter's new high watermark. `leads` is its epoch if it is the leader. A deposed leader may lag behind
+    /// its successor.
     pub(super) fn on_high_watermark(&mut self, value: u64, leads: Option<i32>, views: Views<'_>, ledger: &mut Ledger) {
         if let Some(epoch) = leads {
             ledger.judged(Law::MetadataMonotonic, 1);
             self.epoch = self.epoch.max(epoch);
             if value < self.end && epoch == self.epoch {
                 ledger.breach(Law::MetadataMonotonic, None, views.at, views.process, || {
-                    let what = format!("{} commits metadata up to {value} only", views.who());
-                    (what, format!("committed was all up to {}", self.end))
+                    let what = format!("{} moved the metadata high watermark back to {value}", views.who());
+                    (what, format!("metadata was committed up to offset {}", self.end))
                 });
             }
             self.end = self.end.max(value);
@@ -107,9 +110,11 @@ impl Committed {
         log.compared = log.compared.max(value);
         if let Some(end) = other {
             ledger.breach(Law::MetadataStable, None, views.at, views.process, || {
-                let what =
-                    format!("{} has other committed metadata below offset {end} than another voter", views.who());
-                (what, format!("its high watermark is {value}, leaders have told of {}", self.end))
+                let what = format!(
+                    "the committed metadata of {} differs from another voter's below offset {end}",
+                    views.who()
+                );
+                (what, format!("its high watermark is {value}; the highest of any leader is {}", self.end))
             });
         }
     }

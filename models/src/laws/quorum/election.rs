@@ -1,5 +1,5 @@
-//! K-ELECTION-SAFETY and K-VOTE-ONCE: in each epoch of the metadata quorum one voter leads, and no voter gives two candidates its vote,
-//! not even across a restart.
+//! K-ELECTION-SAFETY and K-VOTE-ONCE: each epoch of the metadata quorum has at most one leader, and a voter votes for
+//! at most one candidate per epoch, even across a restart.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use crate::laws::words;
 pub(in crate::laws) const SOURCE: &str =
     "Vanlightly/kafka-tlaplus, ElectionSafety; apache/kafka RaftEventSimulationTest, SingleLeader";
 
-/// Who leads, and who voted for whom.
+/// The leader and the votes of each epoch.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Elections {
     leaders: BTreeMap<i32, ProcessId>,
@@ -19,7 +19,7 @@ pub(super) struct Elections {
 }
 
 impl Elections {
-    /// The voter knows nothing of its votes any more.
+    /// Drops the votes of a voter that lost its disk.
     pub(super) fn forget(&mut self, voter: ProcessId) {
         self.votes.retain(|(of, _), _| *of != voter);
     }
@@ -28,14 +28,14 @@ impl Elections {
         self.leaders.get(&epoch).is_some_and(|leader| *leader != voter)
     }
 
-    /// Judges that a voter leads in `epoch`.
+    /// Checks a voter that becomes leader in `epoch`.
     pub(super) fn on_leader(&mut self, epoch: i32, views: Views<'_>, ledger: &mut Ledger) {
         ledger.judged(Law::ElectionSafety, 1);
         let leader = *self.leaders.entry(epoch).or_insert(views.process);
         if leader != views.process {
             ledger.breach(Law::ElectionSafety, None, views.at, views.process, || {
                 let other = views.roster.process_name(leader);
-                let what = format!("{} leads the metadata quorum in epoch {epoch}, and so does {other}", views.who());
+                let what = format!("both {} and {other} lead the metadata quorum in epoch {epoch}", views.who());
                 let votes = self.votes.iter().filter(|((_, voted), _)| *voted == epoch);
                 let votes = votes.map(|((voter, _), to)| format!("{} for {to}", views.roster.process_name(*voter)));
                 (what, format!("votes in that epoch: {}", words::list(votes)))
@@ -43,14 +43,14 @@ impl Elections {
         }
     }
 
-    /// Judges that a voter gave its vote.
+    /// Checks a vote.
     pub(super) fn on_vote(&mut self, epoch: i32, candidate: BrokerId, views: Views<'_>, ledger: &mut Ledger) {
         ledger.judged(Law::VoteOnce, 1);
         let first = *self.votes.entry((views.process, epoch)).or_insert(candidate);
         if first != candidate {
             ledger.breach(Law::VoteOnce, None, views.at, views.process, || {
-                let what = format!("{} votes for {candidate} in epoch {epoch}, after {first}", views.who());
-                (what, format!("{} votes are known", self.votes.len()))
+                let what = format!("{} voted for {candidate} in epoch {epoch} after voting for {first}", views.who());
+                (what, format!("votes recorded: {}", self.votes.len()))
             });
         }
     }

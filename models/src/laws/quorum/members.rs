@@ -1,24 +1,24 @@
-//! The voters of a metadata quorum that can change, and whether enough of them have the disks that their votes belong to. No law: where
-//! there are too few, nobody can lead or change the voters any more, and the cluster cannot come back.
+//! The voters of a dynamic metadata quorum, and whether enough of them still have their disks. This is not an
+//! invariant: with too few, no leader can be elected, the voters cannot change, and the cluster cannot recover.
 
 use std::collections::BTreeSet;
 
 use crate::id::BrokerId;
 use crate::kafka::kraft::voters::{VoterChange, VoterChangeEnd, Voters};
 
-/// See the module.
+/// Membership of the metadata quorum.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Members {
-    /// As committed last; none where nobody has told, which is so where voters never change.
+    /// The last committed voter set; `None` in a static quorum.
     voters: Option<Voters>,
-    /// Who is to vote by a change that has been written, and may never be committed. Whoever has read of it goes by it.
+    /// The voter set of a change that was written but may never commit. It takes effect on every node that has read it.
     pending: Option<Voters>,
-    /// Voters whose disk is gone.
+    /// Voters that have lost their disks.
     replaced: BTreeSet<BrokerId>,
 }
 
 impl Members {
-    /// Whether voters can change here: then a node without its disk has no vote.
+    /// Returns whether the quorum is dynamic, in which case a node that lost its disk cannot vote.
     pub(super) fn can_change(&self) -> bool {
         self.voters.is_some()
     }
@@ -28,14 +28,14 @@ impl Members {
         self.voters.as_ref().is_none_or(|voters| voters.of(node).is_some())
     }
 
-    /// These vote from now on. Who joins does so with the disk that it has.
+    /// Sets the committed voters. A new voter joins with its current disk.
     pub(super) fn on_voters(&mut self, voters: &Voters) {
         let stays = |node: &BrokerId| self.voters.as_ref().is_some_and(|known| known.of(*node) == voters.of(*node));
         self.replaced = std::mem::take(&mut self.replaced).into_iter().filter(stays).collect();
         self.voters = Some(voters.clone());
     }
 
-    /// An operator's change has ended.
+    /// Handles the end of an operator's voter change.
     pub(super) fn on_change(&mut self, change: VoterChange, end: VoterChangeEnd) {
         if matches!(end, VoterChangeEnd::NotCommitted | VoterChangeEnd::LeaderGone) {
             self.pending = self.voters.as_ref().map(|voters| match change {
@@ -45,17 +45,19 @@ impl Members {
         }
     }
 
-    /// A leader has committed in its epoch, with all that was written before: a change that is not among that is void.
+    /// Handles a leader's first commit in its epoch. That commits all earlier records, so a change not among them is
+    /// void.
     pub(super) fn on_epoch(&mut self) {
         self.pending = None;
     }
 
-    /// A controller has lost its disk.
+    /// Records that a controller lost its disk.
     pub(super) fn on_disk_lost(&mut self, node: BrokerId) {
         self.replaced.insert(node);
     }
 
-    /// Whether no majority can ever be had again. One of two that is being removed cannot be elected, and the other one has less to show.
+    /// Returns whether a majority is permanently impossible. That includes the pending removal of one of two voters: it
+    /// cannot be elected, and the other's log is shorter.
     pub(super) fn is_lost(&self) -> bool {
         let has_too_few = |voters: &Voters| {
             let left = voters.iter().filter(|voter| !self.replaced.contains(&voter.node)).count();

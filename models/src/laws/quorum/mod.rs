@@ -1,4 +1,4 @@
-//! Laws of the metadata quorum of KRaft mode: what Raft promises.
+//! Invariants of the KRaft metadata quorum: Raft's safety properties.
 
 pub(super) mod committed;
 pub(super) mod election;
@@ -14,27 +14,27 @@ use crate::laws::ledger::Ledger;
 use crate::laws::views::Views;
 use crate::observation::{Observation, QuorumRole};
 
-/// What the laws remember of the voters.
+/// State of the metadata quorum invariants.
 #[derive(Clone, Debug, Default)]
 pub(super) struct QuorumLaws {
     elections: Elections,
     committed: Committed,
     members: Members,
-    /// The first record that nobody has told of yet.
+    /// Offset of the first record not yet observed as committed.
     next: u64,
-    /// Whether a voter has lost its disk and votes nevertheless. Raft rests on what voters remember.
+    /// Whether a voter lost its disk but still votes. Raft assumes that voters keep their state.
     is_forgetful: bool,
 }
 
 impl QuorumLaws {
-    /// A process has lost its disk. A voter of a quorum that never changes votes as one that has never run.
+    /// Handles a lost disk. In a static quorum the voter then votes as if it had never run.
     pub(super) fn on_disk_lost(&mut self, process: ProcessId, node: Option<BrokerId>) {
         self.is_forgetful |= self.committed.forget(process) && !self.members.can_change();
         self.elections.forget(process);
         node.into_iter().for_each(|node| self.members.on_disk_lost(node));
     }
 
-    /// A controller heard that these records are committed. One on a new disk hears of old ones, too.
+    /// Handles records that a controller learned are committed. A controller with a new disk also reports old ones.
     pub(super) fn on_committed(&mut self, base_offset: u64, records: &[Record]) {
         let known = self.next.saturating_sub(base_offset) as usize;
         self.next = self.next.max(base_offset + records.len() as u64);
@@ -47,12 +47,12 @@ impl QuorumLaws {
         }
     }
 
-    /// Other records take the place of those from `end` on.
+    /// Notes that the records from `end` on are being replaced.
     pub(super) fn on_forgotten(&mut self, end: u64) {
         self.next = self.next.min(end);
     }
 
-    /// An operator's change of the voters has ended.
+    /// Handles the end of an operator's voter change.
     pub(super) fn on_voter_change(&mut self, change: VoterChange, end: VoterChangeEnd) {
         self.members.on_change(change, end);
     }
@@ -62,12 +62,13 @@ impl QuorumLaws {
         self.members.is_voter(node)
     }
 
-    /// Whether too few voters have their disks for anybody ever to lead again.
+    /// Returns whether too few voters have their disks to ever elect a leader.
     pub(super) fn is_lost(&self) -> bool {
         self.members.is_lost()
     }
 
-    /// If the quorum follows, after the loss of a disk, somebody who lacks what was committed, or two in one epoch: where that one's log ends.
+    /// Returns the new leader's log end offset if, after a disk loss, it lacks committed records or is the second
+    /// leader of its epoch.
     pub(super) fn forgets(&self, what: &Observation, voter: ProcessId) -> Option<u64> {
         let Observation::QuorumRole { role: QuorumRole::Leader, epoch, end, .. } = *what else { return None };
         let forgets =
@@ -75,7 +76,7 @@ impl QuorumLaws {
         forgets.then_some(end)
     }
 
-    /// Judges what a voter did.
+    /// Checks an observation of a voter.
     pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
         match *what {
             Observation::QuorumRole { role, epoch, end, .. } => {

@@ -1,11 +1,11 @@
-//! L-ALL-REGISTERED: every broker that should run runs, and is registered under the epoch that it knows.
+//! L-ALL-REGISTERED: every broker that should be running is running and is registered with its current epoch.
 
 use crate::laws::views::Views;
 use crate::time::Instant;
 
 pub(in crate::laws) const SOURCE: &str = "KAFKA-7165, KAFKA-14845; Vanlightly/kafka-tlaplus, EventuallyUnfenced";
 
-/// Since when each broker is not registered.
+/// The time since which each broker has been unregistered.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct AllRegistered {
     unmet_since: Vec<Option<Instant>>,
@@ -16,7 +16,7 @@ impl AllRegistered {
         Self { unmet_since: vec![Some(Instant::ZERO); brokers] }
     }
 
-    /// A broker started, stopped, learned its epoch, or its node changed.
+    /// Re-evaluates a broker after it starts, stops or learns its epoch, or its registration changes.
     pub(in crate::laws) fn on_change(&mut self, broker: usize, views: Views<'_>) {
         let since = &mut self.unmet_since[broker];
         match is_registered(broker, views) {
@@ -25,7 +25,7 @@ impl AllRegistered {
         }
     }
 
-    /// What is waited for, since when.
+    /// Returns the longest-pending condition and when it began.
     pub(in crate::laws) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
         let brokers = &views.roster.brokers;
         let waiting = (0..brokers.len()).filter(|broker| views.roster.wanted(brokers[*broker].1));
@@ -36,12 +36,14 @@ impl AllRegistered {
             views.store.broker_epoch(broker),
             views.processes.broker_epoch(broker),
         ) {
-            (false, ..) => "it does not run".to_owned(),
-            (true, None, _) => "its node is missing".to_owned(),
-            (true, Some(stored), None) => format!("its node has epoch {stored}, but it has not been told so"),
-            (true, Some(stored), Some(known)) => format!("its node has epoch {stored}, but it knows {known}"),
+            (false, ..) => "it is not running".to_owned(),
+            (true, None, _) => "the metadata has no registration for it".to_owned(),
+            (true, Some(stored), None) => format!("its registration has epoch {stored}, which it has not learned yet"),
+            (true, Some(stored), Some(known)) => {
+                format!("its registration has epoch {stored}, but it uses epoch {known}")
+            }
         };
-        Some((since, format!("broker {id} waits for its registration: {why}")))
+        Some((since, format!("broker {id} is not registered: {why}")))
     }
 }
 

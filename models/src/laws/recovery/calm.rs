@@ -1,8 +1,8 @@
-//! L-NO-CHURN and L-NO-SPURIOUS-FENCING: long after the last fault nobody is elected any more, but for preferred leaders, and no
-//! broker that has run all the time loses its registration.
+//! L-NO-CHURN and L-NO-SPURIOUS-FENCING: long after the last fault, there are no elections except of preferred leaders,
+//! and no continuously running broker loses its registration.
 //!
-//! The catalogue watches from the deadline of recovery until as long again. A run ends when it has settled, so that runs that
-//! recover in time have little of that to show.
+//! The catalogue watches for a second recovery period after the deadline. A run ends once it has settled, so runs that
+//! recover in time barely exercise these invariants.
 
 use crate::kafka::protocol::LeaderAndIsr;
 use crate::laws::ledger::{Law, Ledger};
@@ -11,15 +11,15 @@ use crate::time::Instant;
 
 pub(in crate::laws) const SOURCE: &str = "KIP-996, KAFKA-16144, KAFKA-15019";
 
-/// Judges an election at a moment by which the cluster had to be calm; `who` says whose.
+/// Reports an election after the recovery deadline. `who` describes the winner.
 pub(in crate::laws) fn on_election(who: &str, views: Views<'_>, ledger: &mut Ledger) {
     ledger.judged(Law::NoChurn, 1);
     ledger.breach(Law::NoChurn, None, views.at, views.process, || {
-        (format!("{who} was elected after the deadline of recovery"), views.history.summary())
+        (format!("{who} was elected after the recovery deadline"), views.history.summary())
     });
 }
 
-/// Whether a new stored state elected somebody else than the preferred leader.
+/// Returns whether a new stored state elects a leader other than the preferred one.
 pub(in crate::laws) fn is_churn(
     partition: usize,
     before: Option<&LeaderAndIsr>,
@@ -30,14 +30,14 @@ pub(in crate::laws) fn is_churn(
     before.is_some_and(|before| before.leader != now.leader) && now.leader.is_some() && now.leader.as_ref() != preferred
 }
 
-/// Judges that the registration of a broker is gone; no fault has been active since `calm`, which is long enough ago.
+/// Checks a lost broker registration. No fault has been active since `calm`, long enough for recovery.
 pub(in crate::laws) fn on_unregistered(broker: usize, calm: Instant, views: Views<'_>, ledger: &mut Ledger) {
     let (id, process) = views.roster.brokers[broker];
     ledger.judged(Law::NoSpuriousFencing, 1);
     if views.processes.is_up(process) && !views.roster.is_lost(process) && views.processes.up_since(process) < calm {
         ledger.breach(Law::NoSpuriousFencing, None, views.at, process, || {
             let (calm, up) = (views.moment(calm), views.moment(views.processes.up_since(process)));
-            let what = format!("broker {id} lost its registration, although nothing has disturbed it since {calm}");
+            let what = format!("broker {id} lost its registration although no fault has been active since {calm}");
             (what, format!("up since {up}; {}", views.history.summary()))
         });
     }

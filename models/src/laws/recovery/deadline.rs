@@ -1,16 +1,16 @@
-//! By when a healed cluster must have recovered: section 9 of the catalogue of invariants.
+//! The recovery deadline of a cluster after its faults end (section 9 of the catalogue of invariants).
 
 use crate::laws::facts::Facts;
 use crate::time::{Instant, Span};
 
-/// Follows the faults, and computes the bound of recovery from the longest stretch without a moment free of faults.
+/// Tracks faults and derives the recovery bound from the longest continuous period with an active fault.
 #[derive(Clone, Debug, Default)]
 pub(in crate::laws) struct Deadline {
     active: u32,
     began: Instant,
     longest: Span,
     quiet: Option<Instant>,
-    /// When the last fault ended that is over.
+    /// End of the most recently ended fault.
     ended: Option<Instant>,
     /// Start of the last permanent fault.
     permanent: Option<Instant>,
@@ -47,7 +47,7 @@ impl Deadline {
         self.permanent.map_or(Instant::ZERO, |at| at + isr.max(session) + SESSION_CREATION)
     }
 
-    /// Returns whether the quiet phase has lasted long enough for elections and ISR changes, after a permanent fault.
+    /// Returns whether the recovery phase after a permanent fault has lasted long enough for elections and ISR changes.
     pub(in crate::laws) fn is_failover_overdue(&self, facts: &Facts, now: Instant) -> bool {
         self.permanent.is_some() && self.quiet.is_some_and(|quiet| now > quiet + failover(facts))
     }
@@ -59,12 +59,12 @@ impl Deadline {
         self.quiet.get_or_insert(at);
     }
 
-    /// The quiet point.
+    /// Returns the start of the recovery phase, `Tq`.
     pub(in crate::laws) fn quiet(&self) -> Option<Instant> {
         self.quiet
     }
 
-    /// Since when no fault has been active, if that is so long ago that the cluster must have recovered.
+    /// Returns the time since which no fault has been active, if the cluster must have recovered by now.
     pub(in crate::laws) fn calm_since(&self, facts: &Facts, now: Instant) -> Option<Instant> {
         let since = self.quiet.max(self.ended).unwrap_or(facts.start).max(facts.start);
         let calm = self.active == 0 || self.quiet.is_some();
@@ -80,7 +80,7 @@ impl Deadline {
 /// `B = B_link + B_zk + B_session + B_link + B_isr`, plus `B_group` where there are groups, after an outage of `outage`.
 fn bound(facts: &Facts, outage: Span) -> Span {
     let link = outage.min(LONGEST_RETRANSMISSION) + RECONNECT_BACKOFF;
-    // A member may find its coordinator gone only when its request times out, and the rebalance then waits for everybody.
+    // A member may notice a lost coordinator only when its request times out; the rebalance then waits for all members.
     let group = facts.groups.iter().map(|group| group.session_timeout + group.rebalance_timeout).max();
     link + failover(facts) + link + group.map_or(Span::ZERO, |group| group + JOIN_LAPSE)
 }
@@ -100,7 +100,7 @@ const LONGEST_NOTIFICATION: Span = Span::from_secs(60); // maxNotificationInterv
 const SESSION_CREATION: Span = Span::from_secs(2); // Connection attempts to half-dead servers, registration.
 const FETCH_BACKOFF: Span = Span::from_secs(1); // replica.fetch.backoff.ms.
 const JOIN_LAPSE: Span = Span::from_secs(5); // JOIN_GROUP_TIMEOUT_LAPSE.
-const BACKLOG: Span = Span::from_secs(10); // Replication of what piled up; ours.
+const BACKLOG: Span = Span::from_secs(10); // Time to replicate the backlog; our own estimate.
 
 #[test]
 fn overlapping_faults_count_as_one_outage() {

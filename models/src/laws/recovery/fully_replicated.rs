@@ -1,5 +1,5 @@
-//! L-FULLY-REPLICATED: every replica holds what was committed a while ago, and with it what was acknowledged by all in-sync
-//! replicas.
+//! L-FULLY-REPLICATED: every replica has all records that were committed a short while ago, including those
+//! acknowledged with `acks=all`.
 
 use crate::laws::views::records::Records;
 use crate::laws::views::{Seen, Views};
@@ -8,7 +8,7 @@ use crate::time::Instant;
 
 pub(in crate::laws) const SOURCE: &str = "Vanlightly/kafka-tlaplus";
 
-/// `TrueHW` of each partition at the last look: what was committed since may still be on its way.
+/// `TrueHW` of each partition at the last sample. Records committed since may still be in flight.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct FullyReplicated {
     committed: Vec<u64>,
@@ -19,14 +19,14 @@ impl FullyReplicated {
         Self { committed: vec![0; partitions] }
     }
 
-    /// To be called once in a while, after the question what is waited for.
+    /// Samples `TrueHW`. Call periodically, after `oldest`.
     pub(in crate::laws) fn look(&mut self, views: Views<'_>) {
         for (partition, committed) in self.committed.iter_mut().enumerate() {
             *committed = views.logs.committed(partition).true_hw();
         }
     }
 
-    /// What is waited for, since when: since the first missing record was acknowledged, if it was.
+    /// Returns the longest-pending condition. It began when the first missing record was acknowledged, if it was.
     pub(in crate::laws) fn oldest(&self, records: &SharedVec<Records>, views: Views<'_>) -> Option<(Instant, String)> {
         let partitions = 0..self.committed.len();
         let missing = partitions.flat_map(|partition| self.missing(partition, views).map(move |it| (partition, it)));
@@ -38,10 +38,10 @@ impl FullyReplicated {
         let (since, partition, broker, offset) = waits.min()?;
         let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
         let state = views.partition_state(partition);
-        Some((since, format!("broker {id} waits for the records of {name} from offset {offset} on: {state}")))
+        Some((since, format!("broker {id} lacks the records of {name} from offset {offset}: {state}")))
     }
 
-    /// Replicas of a partition that lack committed records, each with the first offset that it lacks.
+    /// Returns the replicas that lack committed records, each with its first missing offset.
     fn missing<'a>(&'a self, partition: usize, views: Views<'a>) -> impl Iterator<Item = (usize, u64)> + 'a {
         let Seen { roster, store, logs, .. } = views.seen;
         let stored = store.partition(partition).map(|state| &state.isr[..]);

@@ -7,7 +7,7 @@ use crate::time::Instant;
 
 pub(in crate::laws) const SOURCE: &str = "KAFKA-2729, KAFKA-12686; Vanlightly/kafka-tlaplus";
 
-/// Since when each partition lacks a replica.
+/// The time since which each partition has been under-replicated.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct IsrFull {
     unmet_since: Vec<Option<Instant>>,
@@ -38,13 +38,13 @@ impl IsrFull {
         self.unmet_since.iter().flatten().count()
     }
 
-    /// What is waited for, since when.
+    /// Returns the longest-pending condition and when it began.
     pub(in crate::laws) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
         let waiting = self.unmet_since.iter().enumerate();
         let (since, partition) = waiting.filter_map(|(partition, since)| Some(((*since)?, partition))).min()?;
         let more = self.unmet() - 1;
         let name = views.roster.name(partition);
         let state = views.partition_state(partition);
-        Some((since, format!("{name} (and {more} more) waits for its replicas to join the ISR: {state}")))
+        Some((since, format!("{name} (and {more} more) is under-replicated: {state}")))
     }
 }

@@ -1,4 +1,4 @@
-//! Laws on a cluster whose faults are over.
+//! Liveness invariants: recovery after the faults end.
 
 pub(super) mod all_registered;
 pub(super) mod calm;

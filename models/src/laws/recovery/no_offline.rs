@@ -1,11 +1,11 @@
-//! L-NO-OFFLINE: every partition that has an electable replica has a leader that acts as such.
+//! L-NO-OFFLINE: every partition with an electable replica has an active leader.
 
 use crate::laws::views::Views;
 use crate::time::Instant;
 
 pub(in crate::laws) const SOURCE: &str = "own";
 
-/// Since which look each partition has no acting leader.
+/// The sample time since which each partition has had no active leader.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct NoOffline {
     since: Vec<Option<Instant>>,
@@ -16,20 +16,20 @@ impl NoOffline {
         Self { since: vec![None; partitions] }
     }
 
-    /// To be called once in a while: waits are measured from here on.
+    /// Samples which partitions are offline. Call periodically.
     pub(in crate::laws) fn look(&mut self, views: Views<'_>) {
         for (partition, since) in self.since.iter_mut().enumerate() {
             *since = is_offline(partition, views).then(|| since.unwrap_or(views.at));
         }
     }
 
-    /// What is waited for, since when.
+    /// Returns the longest-pending condition and when it began.
     pub(in crate::laws) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
         let offline = (0..self.since.len()).filter(|partition| is_offline(*partition, views));
         let (since, partition) =
             offline.map(|partition| (self.since[partition].unwrap_or(views.at), partition)).min()?;
         let name = views.roster.name(partition);
-        Some((since, format!("{name} waits for a leader that acts: {}", views.partition_state(partition))))
+        Some((since, format!("{name} has no active leader: {}", views.partition_state(partition))))
     }
 }
 

@@ -1,12 +1,12 @@
-//! R-ONE-ACTING-LEADER: two presumed leaders of a partition, in different epochs, are no breach while the older one cannot hear
-//! of the newer; once the faults are over it has to step down.
+//! R-ONE-ACTING-LEADER: a partition may have two leaders in different epochs while the older one cannot learn of the
+//! newer. Once the faults end, the older one must step down.
 
 use crate::laws::views::Views;
 use crate::time::Instant;
 
 pub(in crate::laws) const SOURCE: &str = "own; Vanlightly/kafka-tlaplus";
 
-/// What is waited for, since when: since the newest leader of a partition began.
+/// Returns the longest-pending condition. It began when the partition's newest leader took over.
 pub(in crate::laws) fn oldest(views: Views<'_>) -> Option<(Instant, String)> {
     let several = (0..views.roster.facts.partitions.len()).filter_map(|partition| {
         let newest = views.leaders.reigning(partition).max_by_key(|(_, reign)| reign.epoch)?;
@@ -18,5 +18,5 @@ pub(in crate::laws) fn oldest(views: Views<'_>) -> Option<(Instant, String)> {
     let (since, partition, older) = several.min()?;
     let (name, id) = (views.roster.name(partition), views.roster.brokers[older].0);
     let state = views.partition_state(partition);
-    Some((since, format!("broker {id} has yet to hear that it does not lead {name} any more: {state}")))
+    Some((since, format!("broker {id} is deposed but still acts as leader of {name}: {state}")))
 }

@@ -1,5 +1,5 @@
-//! L-ONE-CONTROLLER: one process is active controller, it is the stored one, it has been elected (KAFKA-4229, KAFKA-13461: it may
-//! take its id in `/controller` for an election), and it has acted since the faults ended.
+//! L-ONE-CONTROLLER: exactly one controller is active. It is the stored one, it has won an election (it may mistake its
+//! id in `/controller` for one: KAFKA-4229, KAFKA-13461), and it has acted since the faults ended.
 
 use crate::id::ProcessId;
 use crate::laws::views::Views;
@@ -8,13 +8,13 @@ use crate::time::Instant;
 
 pub(in crate::laws) const SOURCE: &str = "KAFKA-4229, KAFKA-13461, KAFKA-13104";
 
-/// Who holds itself for the controller.
+/// The processes that consider themselves the active controller.
 #[derive(Clone, Debug, Default)]
 pub(in crate::laws) struct OneController {
     active: Vec<ProcessId>,
-    /// Who has won an election and held itself for the controller ever since.
+    /// Processes that won an election and have stayed active since.
     elected: Vec<ProcessId>,
-    /// Who has acted since the faults ended; everybody counts as having acted until then.
+    /// Processes that have acted since the faults ended. `None` means that no action is required yet.
     acted: Option<Vec<ProcessId>>,
     unmet_since: Option<Instant>,
 }
@@ -34,7 +34,7 @@ impl OneController {
         self.on_change(views);
     }
 
-    /// A process has won an election; that it is active follows.
+    /// Records an election win, which precedes the process becoming active.
     pub(in crate::laws) fn on_elected(&mut self, process: ProcessId, views: Views<'_>) {
         if !self.elected.contains(&process) {
             self.elected.push(process);
@@ -42,7 +42,7 @@ impl OneController {
         self.on_change(views);
     }
 
-    /// A controller has finished its failover, or acted.
+    /// Records that a controller completed its failover or acted.
     pub(in crate::laws) fn on_acted(&mut self, process: ProcessId, views: Views<'_>) {
         if let Some(acted) = &mut self.acted
             && !acted.contains(&process)
@@ -59,7 +59,7 @@ impl OneController {
         self.on_change(views);
     }
 
-    /// Anything that the condition depends on has changed.
+    /// Re-evaluates the condition after any of its inputs changed.
     pub(in crate::laws) fn on_change(&mut self, views: Views<'_>) {
         match self.wait(views) {
             None => self.unmet_since = None,
@@ -67,7 +67,7 @@ impl OneController {
         }
     }
 
-    /// What is waited for, since when.
+    /// Returns the unmet condition and when it began.
     pub(in crate::laws) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
         let wait = self.wait(views)?;
         let (store, node) =
@@ -75,17 +75,17 @@ impl OneController {
         let stored = views.store.controller().map_or_else(|| "nobody".to_owned(), |id| format!("{node} {id}"));
         let name = |process| views.roster.process_name(process);
         let what = match wait {
-            Wait::Nobody => format!("the cluster waits for an active controller; {store} names {stored}"),
+            Wait::Nobody => format!("there is no active controller; {store} names {stored}"),
             Wait::Several => {
                 let active = words::list(self.active.iter().map(|process| name(*process)));
-                format!("{active} all hold themselves for the controller; {store} names {stored}")
+                format!("{active} all claim to be the active controller; {store} names {stored}")
             }
             Wait::NotStored(process) => {
-                format!("{} is active controller, but {store} names {stored}", name(process))
+                format!("{} is the active controller, but {store} names {stored}", name(process))
             }
             Wait::NotElected(process) => {
                 let who = name(process);
-                format!("{who} holds itself for the controller, as {store} says, but was not elected")
+                format!("{who} claims to be the controller and {store} agrees, but it was never elected")
             }
             Wait::Idle(process) => format!("controller {} has not acted since the faults ended", name(process)),
         };

@@ -1,6 +1,9 @@
-//! L-PRODUCE: every partition acknowledges writes. The workload sends to each at a known pace; a partition that has not
-//! acknowledged for three times that long waits. Where a partition's turn comes less often than a run is long, nothing is asked of it.
-//! A producer that has given a record up waits as well, until the partition acknowledges one of its own: others may be served meanwhile.
+//! L-PRODUCE: every partition accepts writes. The workload sends to each partition at a known interval, and the
+//! condition is unmet after three intervals without an acknowledgement. It does not apply if the interval exceeds the
+//! length of the run.
+//!
+//! It is also unmet for a producer whose send failed or timed out, until the partition acknowledges another of its
+//! records, even if other producers succeed meanwhile.
 
 use std::collections::BTreeMap;
 
@@ -11,14 +14,14 @@ use crate::time::Instant;
 
 pub(in crate::laws) const SOURCE: &str = "own; Vanlightly/kafka-tlaplus, EventuallyWriteIsAcceptedOrRejected";
 
-/// When each partition acknowledged last.
+/// The time of each partition's last acknowledgement.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct Produce {
     acknowledged: Vec<Option<Instant>>,
-    /// Producers that have given up a record of a partition and have had no acknowledgement there since, with the time of the
-    /// first record that they have sent there since then.
+    /// Producers with no acknowledgement from a partition since a send to it failed, with the time of their next send
+    /// to it.
     shut_out: BTreeMap<(ProcessId, usize), Option<Instant>>,
-    /// Since when nobody sends any more: silence is no waiting then.
+    /// The time at which the producers stopped. No acknowledgements are expected after it.
     stopped: Option<Instant>,
 }
 
@@ -50,7 +53,7 @@ impl Produce {
         self.stopped = Some(at);
     }
 
-    /// What is waited for, since when: the last acknowledgement.
+    /// Returns the longest-pending condition. It began with the last acknowledgement.
     pub(in crate::laws) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
         let patience = views.roster.facts.produce_interval? * INTERVALS;
         if views.roster.are_all_lost(ProcessKind::Producer) {
@@ -59,7 +62,7 @@ impl Produce {
         let now = self.stopped.map_or(views.at, |stopped| stopped.min(views.at));
         let is_late = |last: Instant| last + patience < now;
         let late = self.acknowledged.iter().map(|last| last.unwrap_or(Instant::ZERO)).enumerate();
-        // Nobody probes the brokers' own topics.
+        // The workload does not write to internal topics.
         let probed = |partition: &usize| !views.roster.name(*partition).topic.is_internal();
         let late = late
             .filter(|(partition, last)| is_late(*last) && probed(partition))
@@ -69,12 +72,12 @@ impl Produce {
                 since.filter(|since| is_late(*since) && probed(partition) && !views.roster.is_lost(*producer))?;
             Some((since, *partition, views.roster.process_name(*producer)))
         });
-        let waits = late.min().map(|(since, partition)| (since, partition, "producers wait".to_owned()));
-        let waits = waits.into_iter().chain(shut_out.map(|(since, at, who)| (since, at, format!("{who} waits"))));
+        let waits = late.min().map(|(since, partition)| (since, partition, "producers are waiting".to_owned()));
+        let waits = waits.into_iter().chain(shut_out.map(|(since, at, who)| (since, at, format!("{who} is waiting"))));
         let (since, partition, who) = waits.min()?;
         let name = views.roster.name(partition);
         let state = views.partition_state(partition);
-        Some((since, format!("{who} for an acknowledgement of {name}: {state}")))
+        Some((since, format!("{who} for an acknowledgement from {name}: {state}")))
     }
 }
 

@@ -1,5 +1,5 @@
-//! L-WRITE-RESOLVED: a producer that goes on running answers every record, one way or the other, within the time that it may
-//! block in `send()` and the time that it may spend on delivery.
+//! L-WRITE-RESOLVED: a running producer completes every send, with success or failure, within `max.block.ms` plus
+//! `delivery.timeout.ms`.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
@@ -7,7 +7,7 @@ use crate::laws::views::records::Records;
 
 pub(in crate::laws) const SOURCE: &str = "Vanlightly/kafka-tlaplus, EventuallyWriteIsAcceptedOrRejected";
 
-/// Judges the finished history of a partition.
+/// Checks a partition's complete history.
 pub(in crate::laws) fn finish(partition: usize, records: &Records, views: Views<'_>, ledger: &mut Ledger) {
     let patience = views.roster.facts.delivery;
     for (id, value) in records.sent() {
@@ -24,7 +24,7 @@ pub(in crate::laws) fn finish(partition: usize, records: &Records, views: Views<
         ledger.breach(Law::WriteResolved, None, views.at, process, || {
             let name = views.roster.name(partition);
             let (who, since) = (views.roster.process_name(process), views.moment(value.sent_at));
-            let what = format!("{who} has waited since {since} for the fate of {id} of {name}");
+            let what = format!("{who} has been waiting since {since} for the result of sending {id} to {name}");
             (what, views.partition_state(partition))
         });
     }

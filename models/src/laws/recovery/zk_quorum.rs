@@ -1,5 +1,5 @@
-//! L-ZK-QUORUM: one ZooKeeper leader serves, every server that should run follows it and serves, and a write has succeeded
-//! since the faults ended.
+//! L-ZK-QUORUM: ZooKeeper has one serving leader, every server that should be running follows it, and a write has
+//! succeeded since the faults ended.
 
 use crate::laws::facts::ProcessKind;
 use crate::laws::views::Views;
@@ -13,9 +13,9 @@ pub(in crate::laws) const SOURCE: &str = "ZOOKEEPER-1653, ZOOKEEPER-2247, ZOOKEE
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct ZkQuorum {
     roles: Vec<(ZkRole, u32)>,
-    /// Since when each server neither leads nor follows the newest leader.
+    /// The time since which each server has neither led nor followed the latest leader.
     unmet_since: Vec<Option<Instant>>,
-    /// Since when a write is waited for.
+    /// The time since which a successful write has been required.
     write_since: Option<Instant>,
 }
 
@@ -28,12 +28,12 @@ impl ZkQuorum {
         }
     }
 
-    /// Whether some server leads and serves.
+    /// Returns whether there is a serving leader.
     pub(in crate::laws) fn is_led(&self) -> bool {
         self.roles.iter().any(|(role, _)| *role == ZkRole::Leading)
     }
 
-    /// A server took a role, or went down (`Looking`).
+    /// Records a server's role; `Looking` if it went down.
     pub(in crate::laws) fn on_role(&mut self, server: usize, role: ZkRole, epoch: u32, at: Instant) {
         self.roles[server] = (role, epoch);
         let leaders = self.roles.iter().filter(|(role, _)| *role == ZkRole::Leading);
@@ -57,7 +57,7 @@ impl ZkQuorum {
         self.write_since = (facts.controller_probe || facts.zookeeper_probe).then_some(views.at);
     }
 
-    /// What is waited for, since when.
+    /// Returns the longest-pending condition and when it began.
     pub(in crate::laws) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
         let servers = &views.roster.servers;
         let waiting = (0..servers.len()).filter(|server| views.roster.wanted(servers[*server].1));
@@ -69,7 +69,7 @@ impl ZkQuorum {
                 return Some((views.at, "no surviving ZooKeeper server is the leader".to_owned()));
             }
             let since = self.write_since.filter(|_| !views.roster.are_all_lost(ProcessKind::Session));
-            return since.map(|since| (since, "clients wait for a write to ZooKeeper".to_owned()));
+            return since.map(|since| (since, "no ZooKeeper write has succeeded since the faults ended".to_owned()));
         };
         let (sid, process) = servers[server];
         let (role, epoch) = self.roles[server];
@@ -77,7 +77,7 @@ impl ZkQuorum {
         let leader = (0..servers.len()).filter(|other| self.roles[*other].0 == ZkRole::Leading);
         let leaders = words::list(leader.map(|other| format!("{} in epoch {}", servers[other].0, self.roles[other].1)));
         let role = format!("{role:?}").to_lowercase();
-        let what = format!("server {sid} waits to serve under one leader: {how} {role} in epoch {epoch}");
-        Some((since, format!("{what}; leading: {leaders}")))
+        let what = format!("server {sid} is not serving under a single leader: {how} {role} in epoch {epoch}");
+        Some((since, format!("{what}; leaders: {leaders}")))
     }
 }

@@ -8,7 +8,7 @@ use crate::observation::Observation;
 
 pub(in crate::laws) const SOURCE: &str = "own, from kafka.cluster.Partition.checkEnoughReplicasReachOffset";
 
-/// Judges an `Acknowledge`.
+/// Checks an `Acknowledge`.
 pub(in crate::laws) fn judge(what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
     let &Observation::Acknowledge {
         partition,
@@ -28,7 +28,9 @@ pub(in crate::laws) fn judge(what: &Observation, views: Views<'_>, ledger: &mut 
         return;
     }
     ledger.breach(Law::AckRule, None, views.at, views.process, || {
-        let what = format!("a write to {partition} at offsets {base_offset} to {end} was acknowledged with acks=all");
+        let what = format!(
+            "a write to {partition} at offsets {base_offset} to {end} was acknowledged prematurely with acks=all"
+        );
         (what, format!("high watermark {high_watermark}, maximal ISR of {maximal_isr}, min.insync.replicas {min_isr}"))
     });
 }

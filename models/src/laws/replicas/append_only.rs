@@ -1,5 +1,5 @@
-//! R-LEADER-APPEND-ONLY: a leader never cuts its log and appends at its end, in its own epoch; what a follower appends is what
-//! the leader of the record's epoch appended there, so that epoch and offset name one record.
+//! R-LEADER-APPEND-ONLY: a leader never truncates its log and appends only at its end, in its own epoch. A follower
+//! appends the same records as the leader of their epoch, so an epoch and offset identify one record.
 
 use crate::id::ValueId;
 use crate::laws::ledger::{Law, Ledger};
@@ -9,7 +9,7 @@ use crate::observation::{ReplicaRole, TruncateReason};
 
 pub(in crate::laws) const SOURCE: &str = "own, Raft's LeaderAppendOnly; KAFKA-13207";
 
-/// Judges an append before it is taken into the views.
+/// Checks an append before it is added to the views.
 pub(in crate::laws) fn on_append(
     partition: usize,
     broker: usize,
@@ -33,7 +33,10 @@ pub(in crate::laws) fn on_append(
             Comparison::Same | Comparison::Unknown => return,
             Comparison::Differs(offset, named) => {
                 let named = named.map_or_else(|| "none".to_owned(), |value| value.to_string());
-                format!("took a record of epoch {epoch} at offset {offset}; the leader of that epoch appended {named}")
+                format!(
+                    "replicated a different record at offset {offset} of epoch {epoch}; that epoch's leader \
+                     appended {named}"
+                )
             }
         },
     };
@@ -44,7 +47,7 @@ pub(in crate::laws) fn on_append(
     });
 }
 
-/// Judges a truncation.
+/// Checks a truncation.
 pub(in crate::laws) fn on_truncate(
     partition: usize,
     (from, to): (u64, u64),
@@ -59,7 +62,7 @@ pub(in crate::laws) fn on_truncate(
     if role == ReplicaRole::Leader {
         ledger.breach(Law::LeaderAppendOnly, None, views.at, views.process, || {
             let name = views.roster.name(partition);
-            let what = format!("{}, leader of {name}, cut its log from {from} to {to}", views.who());
+            let what = format!("{}, leader of {name}, truncated its log from offset {from} to {to}", views.who());
             (what, format!("reason {reason:?}; {}", views.partition_state(partition)))
         });
     }

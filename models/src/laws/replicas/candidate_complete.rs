@@ -1,18 +1,18 @@
-//! R-CANDIDATE-COMPLETE: every running member of the stored ISR whose registration is its own holds every committed record,
-//! since it may be elected at any moment. So does every replica that has left an ISR below `min.insync.replicas` and may lead all the
-//! same (KIP-966): the high watermark stands still meanwhile.
+//! R-CANDIDATE-COMPLETE: every running, registered member of the stored ISR has every committed record, since it may be
+//! elected at any time. So does every eligible leader replica (KIP-966), because the high watermark does not advance
+//! while the ISR is below `min.insync.replicas`.
 //!
-//! In ZooKeeper mode a registration and the ISR's answer to it are two transactions. A place in the ISR that was written for
-//! an earlier life of the broker makes no candidate of its present one until a controller has let it stand: by writing the
-//! state, or by completing a failover that began after the registration.
+//! In ZooKeeper mode, a registration and the resulting ISR update are separate transactions. ISR membership written for
+//! an earlier incarnation makes a broker a candidate only once a controller has confirmed it, by writing the state or
+//! by completing a failover that began after the registration.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
 
 pub(in crate::laws) const SOURCE: &str =
-    "Vanlightly/kafka-tlaplus, LeaderCandidateCompleteness; gate: KIP-903, KIP-966";
+    "Vanlightly/kafka-tlaplus, LeaderCandidateCompleteness; precondition: KIP-903, KIP-966";
 
-/// Judges all candidates of a partition, after `TrueHW` rose or the stored state changed.
+/// Checks all candidates of a partition after `TrueHW` advanced or the stored state changed.
 pub(in crate::laws) fn judge_all(partition: usize, views: Views<'_>, ledger: &mut Ledger) {
     let Some(state) = views.store.partition(partition) else { return };
     for id in state.isr.iter().chain(&views.store.reserve(partition).eligible) {
@@ -22,7 +22,7 @@ pub(in crate::laws) fn judge_all(partition: usize, views: Views<'_>, ledger: &mu
     }
 }
 
-/// Judges one broker, if it is a candidate.
+/// Checks one broker, if it is a candidate.
 pub(in crate::laws) fn judge(partition: usize, broker: usize, views: Views<'_>, ledger: &mut Ledger) {
     let id = views.roster.brokers[broker].0;
     let is_eligible = || views.store.reserve(partition).eligible.contains(&id);
@@ -46,8 +46,10 @@ fn judge_member(partition: usize, broker: usize, views: Views<'_>, ledger: &mut 
     let permit = views.gate.log(partition, parting);
     ledger.breach(Law::CandidateComplete, permit, views.at, process, || {
         let name = views.roster.name(partition);
-        let what =
-            format!("broker {id} may lead {name} without the committed records from offset {parting} to {true_hw}");
+        let what = format!(
+            "broker {id} is electable for {name} but lacks the committed records from offset {parting} to \
+                 {true_hw}"
+        );
         (what, views.partition_state(partition))
     });
 }

@@ -1,11 +1,11 @@
-//! R-COMMITTED-READ-ONLY: nobody is given a record at or beyond `TrueHW`, by a leader or by a follower.
+//! R-COMMITTED-READ-ONLY: neither leaders nor followers serve consumers a record at or beyond `TrueHW`.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
 
 pub(in crate::laws) const SOURCE: &str = "KAFKA-14704, KIP-392";
 
-/// Judges a poll that ended before offset `end`.
+/// Checks a poll whose last record is at offset `end - 1`.
 pub(in crate::laws) fn on_poll(partition: usize, end: u64, views: Views<'_>, ledger: &mut Ledger) {
     ledger.judged(Law::CommittedReadOnly, 1);
     let true_hw = views.logs.committed(partition).true_hw();
@@ -14,6 +14,9 @@ pub(in crate::laws) fn on_poll(partition: usize, end: u64, views: Views<'_>, led
     }
     ledger.breach(Law::CommittedReadOnly, views.gate.log(partition, true_hw), views.at, views.process, || {
         let name = views.roster.name(partition);
-        (format!("a poll of {name} ended before offset {end}, TrueHW is {true_hw}"), views.partition_state(partition))
+        (
+            format!("a poll of {name} read up to offset {end}, but records are committed only up to {true_hw}"),
+            views.partition_state(partition),
+        )
     });
 }

@@ -1,5 +1,5 @@
-//! R-CONSISTENT-READ: what was ever consumed at an offset is what the current leader holds there. Each record that is read is
-//! compared with the committed one, and the log of a new leader with the committed log up to where anybody has read.
+//! R-CONSISTENT-READ: the current leader has every record ever consumed, at the same offset. Each record read is
+//! compared with the committed log, and so is a new leader's log, up to the highest offset read.
 
 use crate::id::ValueId;
 use crate::laws::ledger::{Law, Ledger};
@@ -7,7 +7,7 @@ use crate::laws::views::Views;
 
 pub(in crate::laws) const SOURCE: &str = "Vanlightly/kafka-tlaplus, ConsistentRead";
 
-/// Judges a poll.
+/// Checks a poll.
 pub(in crate::laws) fn on_poll(
     partition: usize,
     base_offset: u64,
@@ -21,7 +21,7 @@ pub(in crate::laws) fn on_poll(
         let Some(held) = committed.value(offset).filter(|held| held != value) else { continue };
         ledger.breach(Law::ConsistentRead, views.gate.log(partition, offset), views.at, views.process, || {
             let what = format!(
-                "{value} was read at offset {offset} of {}, the leader holds {held}",
+                "{value} was read at offset {offset} of {}, but the leader has {held}",
                 views.roster.name(partition)
             );
             (what, views.partition_state(partition))
@@ -29,8 +29,8 @@ pub(in crate::laws) fn on_poll(
     }
 }
 
-/// Judges who begins to lead in the current epoch, before a permitted loss makes its log the committed one. Consumers have
-/// read below `read_to`.
+/// Checks a new leader of the current epoch, before an allowed loss makes its log the committed one. Consumers have
+/// read up to `read_to`.
 pub(in crate::laws) fn on_leader_begin(
     partition: usize,
     broker: usize,
@@ -53,7 +53,8 @@ pub(in crate::laws) fn on_leader_begin(
     ledger.breach(Law::ConsistentRead, views.gate.log(partition, parting), views.at, views.process, || {
         let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
         let what = format!(
-            "broker {id} leads {name} in epoch {epoch} without what was read from offset {parting} to {read_to}"
+            "broker {id} leads {name} in epoch {epoch} but lacks already consumed records from offset {parting} \
+             to {read_to}"
         );
         (what, views.partition_state(partition))
     });

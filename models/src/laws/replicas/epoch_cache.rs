@@ -1,8 +1,8 @@
-//! R-EPOCH-CACHE-MONOTONIC: leader epochs rise along every log, so that each has one start; and a leader's epoch starts where
-//! its log ended when it began.
+//! R-EPOCH-CACHE-MONOTONIC: leader epochs never decrease within a log, so each has one start offset. A leader's epoch
+//! starts at its log end offset at the time of its election.
 //!
-//! Of a real host's cache nothing can be observed. What it is to describe can: the epochs of the records, and the offset that
-//! a new leader reports.
+//! A real host's epoch cache cannot be observed, so this checks what the cache describes: the records' epochs and the
+//! offset that a new leader reports.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
@@ -10,7 +10,7 @@ use crate::laws::words;
 
 pub(in crate::laws) const SOURCE: &str = "KAFKA-7415, KAFKA-13790";
 
-/// Judges an append before it is taken into the views.
+/// Checks an append before it is added to the views.
 pub(in crate::laws) fn on_append(
     partition: usize,
     broker: usize,
@@ -24,13 +24,13 @@ pub(in crate::laws) fn on_append(
         ledger.breach(Law::EpochCacheMonotonic, permit, views.at, views.process, || {
             let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
             let what =
-                format!("broker {id} appended epoch {epoch} at offset {base_offset} of {name} behind epoch {last}");
+                format!("broker {id} appended epoch {epoch} at offset {base_offset} of {name} after epoch {last}");
             (what, views.partition_state(partition))
         });
     }
 }
 
-/// Judges a leader that begins.
+/// Checks a new leader.
 pub(in crate::laws) fn on_leader_begin(
     partition: usize,
     broker: usize,
@@ -47,7 +47,7 @@ pub(in crate::laws) fn on_leader_begin(
         let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
         let (leo, last) = (replica.leo(), replica.last_epoch());
         let what = format!(
-            "broker {id} begins epoch {epoch} of {name} at {start}; its log ends at {leo} in epoch {}",
+            "broker {id} starts epoch {epoch} of {name} at offset {start}, but its log ends at {leo} in epoch {}",
             words::or_none(last)
         );
         (what, views.partition_state(partition))

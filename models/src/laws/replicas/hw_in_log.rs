@@ -1,4 +1,4 @@
-//! R-HW-IN-LOG: outside an atomic step every replica's high watermark lies between the start and the end of its log.
+//! R-HW-IN-LOG: between atomic steps, every replica's high watermark is between its log start and log end offsets.
 
 use crate::id::ProcessId;
 use crate::laws::ledger::{Law, Ledger};
@@ -7,7 +7,7 @@ use crate::time::Instant;
 
 pub(in crate::laws) const SOURCE: &str = "KAFKA-9491, KAFKA-5634";
 
-/// A replica whose log was cut below its high watermark, and which has yet to say where that is now.
+/// A replica that truncated past its high watermark and has not yet reported a new one.
 #[derive(Clone, Copy, Debug)]
 struct Owing {
     at: Instant,
@@ -17,14 +17,14 @@ struct Owing {
     high_watermark: u64,
 }
 
-/// The law with what it waits for within a step.
+/// The high watermark update that is pending within the current step, if any.
 #[derive(Clone, Debug, Default)]
 pub(in crate::laws) struct HwInLog {
     owing: Option<Owing>,
 }
 
 impl HwInLog {
-    /// Judges a high watermark that was reported, or that a log was loaded with.
+    /// Checks a reported or loaded high watermark.
     pub(in crate::laws) fn on_report(
         &mut self,
         partition: usize,
@@ -41,8 +41,8 @@ impl HwInLog {
         }
     }
 
-    /// A log was cut, or begun anew, to go from `start` to `end` while its high watermark was `high_watermark`: if that lies
-    /// outside, it has to report another in the same step.
+    /// Handles a log that was truncated or reset to `start..end`. If `high_watermark` is outside that range, the
+    /// replica must report a new one in the same step.
     pub(in crate::laws) fn on_truncate(
         &mut self,
         partition: usize,
@@ -56,12 +56,12 @@ impl HwInLog {
         }
     }
 
-    /// Whether a step has to be looked at when time goes on.
+    /// Returns whether an update is still pending from a step before `now`.
     pub(in crate::laws) fn is_owed_before(&self, now: Instant) -> bool {
         self.owing.is_some_and(|owing| owing.at < now)
     }
 
-    /// The step is over: judges what was not reported in it.
+    /// Reports an update that is still pending at the end of its step.
     pub(in crate::laws) fn after_step(&mut self, views: Views<'_>, ledger: &mut Ledger) {
         if let Some(Owing { at, process, broker, partition, high_watermark }) = self.owing.take() {
             breach(partition, broker, high_watermark, Views { at, process, ..views }, ledger);
@@ -74,7 +74,8 @@ fn breach(partition: usize, broker: usize, value: u64, views: Views<'_>, ledger:
         let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
         let replica = views.logs.replica(broker, partition);
         let (start, leo) = (replica.log_start(), replica.leo());
-        let what = format!("broker {id} has high watermark {value} of {name}, its log goes from {start} to {leo}");
+        let what =
+            format!("broker {id} has high watermark {value} for {name}, outside its log (offsets {start} to {leo})");
         (what, views.partition_state(partition))
     });
 }

@@ -1,12 +1,12 @@
-//! R-ISR-JOIN-RULE: a leader takes a follower into the ISR only if that has fetched from it in this epoch, at or beyond the
-//! leader's high watermark and at or beyond the start of the epoch.
+//! R-ISR-JOIN-RULE: a leader adds a follower to the ISR only if it has fetched in this epoch, at or beyond both the
+//! leader's high watermark and the epoch's start offset.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
 
 pub(in crate::laws) const SOURCE: &str = "KAFKA-7128; Vanlightly/kafka-tlaplus";
 
-/// Judges that leader `broker` asks for a follower that fetched from `offset`.
+/// Checks leader `broker`'s request to add a follower that fetched from `offset`.
 pub(in crate::laws) fn on_join(
     partition: usize,
     broker: usize,
@@ -23,8 +23,9 @@ pub(in crate::laws) fn on_join(
     }
     ledger.breach(Law::IsrJoinRule, None, views.at, views.process, || {
         let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
-        let start = start.map_or_else(|| "which it does not lead in".to_owned(), |start| format!("begun at {start}"));
-        let what = format!("broker {id} takes a follower that fetched from {offset} into the ISR of {name}");
+        let start =
+            start.map_or_else(|| "in which it is not the leader".to_owned(), |start| format!("start offset {start}"));
+        let what = format!("broker {id} added a follower to the ISR of {name} prematurely, at fetch offset {offset}");
         (what, format!("epoch {epoch}, {start}, high watermark {high_watermark}; {}", views.partition_state(partition)))
     });
 }

@@ -1,16 +1,16 @@
-//! R-WEAK-ISR and R-STRONG-ISR: below the high watermark of a presumed leader, be it deposed or not, every member of an ISR
-//! holds the leader's records. Weak: of the ISR that the leader knows. Strong: of the stored ISR.
+//! R-WEAK-ISR and R-STRONG-ISR: every ISR member has the records below the high watermark of any broker acting as
+//! leader, even a deposed one. The weak form uses the leader's local ISR, the strong form the stored ISR.
 //!
-//! A member counts in the stored ISR as for R-CANDIDATE-COMPLETE: it runs, and its place is meant for its present
-//! registration. One that lost records in a crash and has not got them back is not held against the leader's own view,
-//! which cannot know of it.
+//! As in R-CANDIDATE-COMPLETE, a member of the stored ISR counts only if it is running and its membership applies to
+//! its current registration. The weak form ignores a replica that lost records in a crash and has not recovered them,
+//! since the leader cannot know about that.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
 
 pub(in crate::laws) const SOURCE: &str = "hachikuji/kafka-specification, WeakIsr and StrongIsr (Kip320)";
 
-/// Judges all members of a leader's ISR and of the stored one, after either or the leader's high watermark changed.
+/// Checks all members of a leader's ISR and the stored ISR, after either of them or the high watermark changed.
 pub(in crate::laws) fn judge_leader(partition: usize, leader: usize, views: Views<'_>, ledger: &mut Ledger) {
     if views.leaders.reign(leader, partition).is_some() {
         for member in (0..views.roster.brokers.len()).filter(|member| *member != leader) {
@@ -19,14 +19,14 @@ pub(in crate::laws) fn judge_leader(partition: usize, leader: usize, views: View
     }
 }
 
-/// Judges the members under every presumed leader, after the stored state changed.
+/// Checks the members against every acting leader after the stored state changed.
 pub(in crate::laws) fn judge_all(partition: usize, views: Views<'_>, ledger: &mut Ledger) {
     for (leader, _) in views.leaders.reigning(partition) {
         judge_leader(partition, leader, views, ledger);
     }
 }
 
-/// Judges one replica under every presumed leader, after its log was cut.
+/// Checks one replica against every acting leader after it truncated.
 pub(in crate::laws) fn judge_member(partition: usize, member: usize, views: Views<'_>, ledger: &mut Ledger) {
     for (leader, _) in views.leaders.reigning(partition).filter(|(leader, _)| *leader != member) {
         judge(partition, leader, member, views, ledger);
@@ -62,8 +62,8 @@ fn judge(partition: usize, leader: usize, member: usize, views: Views<'_>, ledge
             let (name, leader) = (views.roster.name(partition), views.roster.brokers[leader].0);
             let whose = if law == Law::WeakIsr { "its" } else { "the stored" };
             let what = format!(
-                "broker {leader} leads {name} in epoch {} with high watermark {high_watermark}, but member {id} of {whose} \
-                 ISR does not hold its records below that",
+                "broker {leader} leads {name} in epoch {} with high watermark {high_watermark}, but broker {id} in \
+                                 {whose} ISR lacks records below that offset",
                 reign.epoch
             );
             (what, views.partition_state(partition))

@@ -1,16 +1,17 @@
-//! R-ISR-SUBSET-REPLICAS and R-NO-FENCED-IN-ISR: a stored ISR consists of replicas of the partition, and is not empty unless others are
-//! known that may lead (KIP-966); and a broker that has not been registered for long is in no ISR that is written, unless it is the last member.
+//! R-ISR-SUBSET-REPLICAS and R-NO-FENCED-IN-ISR: a stored ISR is a subset of the partition's replicas, and is empty
+//! only if there are eligible leader replicas (KIP-966). A broker that has been unregistered for some time is in no
+//! newly written ISR, unless it is the last member.
 //!
-//! In ZooKeeper mode a controller hears of an ended session by a watch, and a leader's change of the ISR may pass it before it
-//! has acted on that. What it does without having heard is bounded by its own session, which ends at a tick, and which a new
-//! ZooKeeper leader gives its whole time again (`SessionTrackerImpl`, `ExpiryQueue.roundToNextInterval`).
+//! In ZooKeeper mode the controller learns of an expired session through a watch, and a leader's ISR change may be
+//! processed first. The controller can be unaware for at most its own session timeout, rounded up to a tick and
+//! restarted by each new ZooKeeper leader (`SessionTrackerImpl`, `ExpiryQueue.roundToNextInterval`).
 //!
-//! Before protocol 2.7-IV2 leaders write the ISR themselves (`ZkAlterPartitionManager`, `ReplicationUtils.updateLeaderAndIsr`).
-//! All that keeps an ended broker out is then `Partition.isReplicaIsrEligible`, and in ZooKeeper mode that asks the leader's own
-//! `ZkMetadataCache.hasAliveBroker`: what the controller has told it, however long ago. Such a leader breaks the law once it has
-//! been told, not before; and who it took in then stays until it leaves or registers, since the controller's answer to its end
-//! is over. The leader itself is in every ISR that it writes. Where no controller has acted on the end of its session, the first
-//! thing that its next session carries may be such a write, before it has registered again.
+//! Before protocol 2.7-IV2, leaders write the ISR themselves (`ZkAlterPartitionManager`,
+//! `ReplicationUtils.updateLeaderAndIsr`). Only `Partition.isReplicaIsrEligible` then keeps a dead broker out, and it
+//! consults the leader's own `ZkMetadataCache.hasAliveBroker`, which may be arbitrarily stale. Such a leader violates
+//! the invariant only after the controller has notified it. A broker added earlier stays until it leaves the ISR or
+//! registers, because the controller has already handled its failure. The leader is in every ISR that it writes: if no
+//! controller has handled its session expiry, its next session may carry such a write before it has registered again.
 
 use crate::id::BrokerId;
 use crate::kafka::protocol::LeaderAndIsr;
@@ -21,21 +22,21 @@ use crate::shared_vec::SharedVec;
 use crate::time::Instant;
 
 pub(in crate::laws) const SOURCE: &str =
-    "Vanlightly/kafka-tlaplus, controller validity; KIP-841, KIP-966; gate: KIP-497";
+    "Vanlightly/kafka-tlaplus, controller validity; KIP-841, KIP-966; precondition: KIP-497";
 
-/// Who has been told nothing takes nobody for alive: its `ZkMetadataCache` is empty.
+/// A broker with an empty `ZkMetadataCache` considers every broker dead.
 const UNTOLD: Option<Instant> = Some(Instant::ZERO);
 
-/// Since when each broker is not registered, and who has been told.
+/// The time since which each broker has been unregistered, and which brokers know it.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct IsrMembers {
     gone_since: Vec<Option<Instant>>,
-    /// When a ZooKeeper leader last began to lead.
+    /// Time of the last ZooKeeper leader election.
     sessions_from: Instant,
-    /// By the number of who was told, then by that of whom: since when UpdateMetadata requests do not list it, `None` if the last one
-    /// does.
+    /// The time since which `UpdateMetadata` requests have omitted a broker, or `None` if the last one lists it.
+    /// Indexed by recipient, then by the omitted broker.
     told_since: Vec<Option<Instant>>,
-    /// Per partition, members that a leader took in without having heard that they are gone.
+    /// Per partition, the members that a leader added without knowing that they were dead.
     taken_in: SharedVec<Vec<BrokerId>>,
 }
 
@@ -49,12 +50,12 @@ impl IsrMembers {
         }
     }
 
-    /// A ZooKeeper leader begins to lead.
+    /// Records a new ZooKeeper leader.
     pub(in crate::laws) fn on_zk_leader(&mut self, at: Instant) {
         self.sessions_from = at;
     }
 
-    /// A broker is told which brokers are alive.
+    /// Records the live brokers in a broker's metadata.
     pub(in crate::laws) fn on_told(&mut self, broker: usize, alive: &[BrokerId], views: Views<'_>) {
         let told = self.told_since.chunks_exact_mut(views.roster.brokers.len()).nth(broker).into_iter().flatten();
         for (since, (id, _)) in told.zip(&views.roster.brokers) {
@@ -62,13 +63,13 @@ impl IsrMembers {
         }
     }
 
-    /// A broker died: its next life has been told nothing, and takes nobody for alive.
+    /// Clears the metadata of a broker that went down.
     pub(in crate::laws) fn on_down(&mut self, broker: usize) {
         let brokers = self.gone_since.len();
         self.told_since[broker * brokers..][..brokers].fill(UNTOLD);
     }
 
-    /// A broker's node appeared or went.
+    /// Handles a broker's registration being created or removed.
     pub(in crate::laws) fn on_registration(&mut self, broker: usize, views: Views<'_>) {
         let gone = &mut self.gone_since[broker];
         if views.store.broker_epoch(broker).is_none() {
@@ -84,7 +85,7 @@ impl IsrMembers {
         }
     }
 
-    /// Judges a new stored state.
+    /// Checks a new stored state.
     pub(in crate::laws) fn on_partition_state(
         &mut self,
         partition: usize,
@@ -97,13 +98,17 @@ impl IsrMembers {
         ledger.judged(Law::IsrSubsetReplicas, 1);
         ledger.judged(Law::NoFencedInIsr, 1);
         let foreign = |id| replicas.is_some_and(|replicas| !replicas.contains(id));
-        // What a later record of the same batch replaces is never seen, and the view has gone on to that one.
+        // A state replaced by a later record of the same batch is never visible, and the view already has the later
+        // one.
         let is_stored = || views.store.partition(partition).is_some_and(|it| it.partition_epoch == now.partition_epoch);
         let is_vacant = now.isr.is_empty() && is_stored() && views.store.reserve(partition).is_empty();
         if is_vacant || now.isr.iter().any(foreign) {
             ledger.breach(Law::IsrSubsetReplicas, views.gate.states(partition), views.at, views.process, || {
-                let what =
-                    format!("ISR [{}] of {} is stored", words::list(now.isr.iter()), views.roster.name(partition));
+                let what = format!(
+                    "invalid ISR [{}] was stored for {}",
+                    words::list(now.isr.iter()),
+                    views.roster.name(partition)
+                );
                 let replicas = words::list(replicas.into_iter().flatten());
                 (what, format!("replicas {replicas}; {}", views.partition_state(partition)))
             });
@@ -113,19 +118,22 @@ impl IsrMembers {
         let taken_in: Vec<BrokerId> = now.isr.iter().copied().filter(untold).collect();
         let bound = views.roster.facts.session_timeout + views.roster.facts.tick;
         let long_gone = |id: &BrokerId| gone(*id).is_some_and(|since| views.at - since.max(self.sessions_from) > bound);
-        // A controller in ZooKeeper mode takes the replicas of dead brokers out one by one (`ReplicaStateMachine.startup`,
-        // `removeReplicasFromIsr`): what such a step leaves is removed by a later one, and nobody has been added.
+        // In ZooKeeper mode the controller removes dead brokers' replicas one at a time (`ReplicaStateMachine.startup`,
+        // `removeReplicasFromIsr`). Such a step adds no member, and later steps remove the rest.
         let only_removes = before.is_some_and(|before| {
             now.isr.len() < before.isr.len() && now.isr.iter().all(|member| before.isr.contains(member))
         });
-        // The breach that nothing excuses comes first.
+        // Prefer a violation that is not allowed.
         let long_gone = now.isr.iter().copied().filter(long_gone);
         let worst = long_gone.min_by_key(|id| taken_in.contains(id));
         if let Some(id) = worst.filter(|_| now.isr.len() > 1 && !only_removes) {
             let permit = taken_in.contains(&id).then_some(Permit::LeaderWritesIsr);
             ledger.breach(Law::NoFencedInIsr, permit, views.at, views.process, || {
-                let what =
-                    format!("broker {id}, long not registered, is in a new ISR of {}", views.roster.name(partition));
+                let what = format!(
+                    "broker {id} is in a new ISR of {} although it has been unregistered for longer than a \
+                         session timeout",
+                    views.roster.name(partition)
+                );
                 (what, views.partition_state(partition))
             });
         }
@@ -134,8 +142,8 @@ impl IsrMembers {
         }
     }
 
-    /// Whether a broker that is gone was taken in, before or now, by a leader of an older protocol (perhaps itself) that had not
-    /// been told when it began to write.
+    /// Returns whether a dead broker was added, now or earlier, by a pre-KIP-497 leader (possibly itself) that did not
+    /// know of its failure when it began the write.
     fn is_taken_in(
         &self,
         partition: usize,

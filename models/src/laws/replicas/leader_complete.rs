@@ -1,13 +1,13 @@
-//! R-LEADER-COMPLETE: who begins to lead in the current epoch holds every committed record. An acknowledged `acks=all`
-//! record is a committed one.
+//! R-LEADER-COMPLETE: a new leader of the current epoch has every committed record, which includes every record
+//! acknowledged with `acks=all`.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
 
 pub(in crate::laws) const SOURCE: &str =
-    "Vanlightly/kafka-tlaplus, LeaderCompleteness; gate: KIP-106, KIP-903, KIP-966";
+    "Vanlightly/kafka-tlaplus, LeaderCompleteness; precondition: KIP-106, KIP-903, KIP-966";
 
-/// Judges a `LeaderBegin`. Returns whether the committed log has to give way to the leader's: a permitted loss.
+/// Checks a `LeaderBegin`. Returns true for an allowed loss, in which case the leader's log replaces the committed log.
 pub(in crate::laws) fn judge(
     partition: usize,
     broker: usize,
@@ -15,7 +15,7 @@ pub(in crate::laws) fn judge(
     views: Views<'_>,
     ledger: &mut Ledger,
 ) -> bool {
-    // Someone who learns late that it was elected in an older epoch may lack what was committed since.
+    // A broker that learns late of its election in an older epoch may lack records committed since.
     if !views.is_current(partition, epoch) || !views.logs.counts(partition, epoch) {
         return false;
     }

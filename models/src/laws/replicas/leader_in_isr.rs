@@ -6,7 +6,7 @@ use crate::laws::views::Views;
 
 pub(in crate::laws) const SOURCE: &str = "hachikuji/kafka-specification, LeaderInIsr";
 
-/// Judges a new stored state.
+/// Checks a new stored state.
 pub(in crate::laws) fn judge(partition: usize, now: &LeaderAndIsr, views: Views<'_>, ledger: &mut Ledger) {
     let Some(leader) = now.leader else { return };
     ledger.judged(Law::LeaderInIsr, 1);

@@ -1,13 +1,13 @@
-//! R-LOG-MATCH: below their high watermarks any two replicas hold the same records. Each is compared with the committed
-//! log, so that all agree with each other.
+//! R-LOG-MATCH: any two replicas have the same records below their high watermarks. Checked by comparing each with the
+//! committed log.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
 
 pub(in crate::laws) const SOURCE: &str = "Vanlightly/kafka-tlaplus, LogMatching; KIP-101, KIP-279";
 
-/// Judges that replica `broker` reported the high watermark `value`. Returns whether it parts from the committed log, and
-/// whether that is permitted.
+/// Checks replica `broker` when it reports high watermark `value`. Returns whether it diverges from the committed log,
+/// and whether that is allowed.
 pub(in crate::laws) fn judge(
     partition: usize,
     broker: usize,
@@ -27,20 +27,21 @@ pub(in crate::laws) fn judge(
         let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
         let parting = views.logs.parting(broker, partition);
         let what = format!(
-            "broker {id} reports high watermark {value} of {name}, but its record at offset {parting} is not the committed one"
+            "broker {id} reports high watermark {value} for {name}, but diverges from the committed log at \
+             offset {parting}"
         );
         (what, views.partition_state(partition))
     });
     if permit.is_some() { Verdict::Permitted } else { Verdict::Broken }
 }
 
-/// What came of the comparison.
+/// The result of the comparison.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::laws) enum Verdict {
     /// The logs agree, or cannot be compared.
     Agrees,
-    /// They part, as the gate permits.
+    /// The logs diverge, and the configuration allows it.
     Permitted,
-    /// They part.
+    /// The logs diverge.
     Broken,
 }

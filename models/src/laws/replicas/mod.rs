@@ -1,4 +1,4 @@
-//! Laws on what replicas do with their logs, their high watermarks and their ISRs; asked by the judge, which keeps the views.
+//! Invariants on replicas' logs, high watermarks and ISRs. The checker calls them and maintains the views.
 
 pub(super) mod ack_rule;
 pub(super) mod append_only;

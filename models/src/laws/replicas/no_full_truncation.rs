@@ -1,4 +1,4 @@
-//! R-NO-FULL-TRUNCATION: a replica drops its whole log only if that ends before the leader's begins.
+//! R-NO-FULL-TRUNCATION: a replica fully truncates its log only if it ends before the leader's log start offset.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
@@ -6,7 +6,7 @@ use crate::observation::TruncateReason;
 
 pub(in crate::laws) const SOURCE: &str = "KAFKA-2143";
 
-/// Judges a truncation. After a full one the replica begins anew where the leader's log begins, at `to`.
+/// Checks a truncation. After a full one, the replica restarts at the leader's log start offset, `to`.
 pub(in crate::laws) fn on_truncate(
     partition: usize,
     (from, to): (u64, u64),
@@ -23,7 +23,10 @@ pub(in crate::laws) fn on_truncate(
     }
     ledger.breach(Law::NoFullTruncation, None, views.at, views.process, || {
         let name = views.roster.name(partition);
-        let what = format!("{} dropped its whole log of {name} up to {from}; the leader's begins at {to}", views.who());
+        let what = format!(
+            "{} fully truncated its log of {name}, which ended at offset {from}; the leader's log starts at {to}",
+            views.who()
+        );
         (what, views.partition_state(partition))
     });
 }

@@ -1,4 +1,4 @@
-//! R-ONE-LEADER-PER-EPOCH: in each leader epoch of a partition at most one broker leads, the one that the store names.
+//! R-ONE-LEADER-PER-EPOCH: each leader epoch of a partition has at most one leader, the stored one.
 
 use crate::id::BrokerId;
 use crate::kafka::protocol::LeaderAndIsr;
@@ -8,13 +8,13 @@ use crate::shared_vec::SharedVec;
 
 pub(in crate::laws) const SOURCE: &str = "own; KIP-101";
 
-/// Per partition who was named by the store, and who began to lead, in each epoch.
+/// The stored leader and the actual leader of each epoch, per partition.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct OneLeaderPerEpoch {
     partitions: SharedVec<Epochs>,
 }
 
-/// Both lists in the order in which the epochs were first met, which is nearly ascending: searched from the end.
+/// Both lists are in order of first observation, which is nearly ascending, so they are searched from the end.
 #[derive(Clone, Debug, Default)]
 struct Epochs {
     stored: Vec<(i32, BrokerId)>,
@@ -35,7 +35,7 @@ impl OneLeaderPerEpoch {
         }
     }
 
-    /// Judges a `LeaderBegin` of broker number `broker`.
+    /// Checks a `LeaderBegin` of the broker with index `broker`.
     pub(in crate::laws) fn on_leader_begin(
         &mut self,
         partition: usize,
@@ -52,13 +52,13 @@ impl OneLeaderPerEpoch {
             begun.push((epoch, id));
         }
         let (rival, how) = match (named, other) {
-            (_, Some(other)) if other != id => (other, "led in that epoch before"),
+            (_, Some(other)) if other != id => (other, "already led in that epoch"),
             (Some(named), _) if named != id => (named, "is the stored leader of that epoch"),
             _ => return,
         };
         ledger.breach(Law::OneLeaderPerEpoch, views.gate.states(partition), views.at, views.process, || {
             let name = views.roster.name(partition);
-            let what = format!("broker {id} began to lead {name} in epoch {epoch}, but broker {rival} {how}");
+            let what = format!("broker {id} became leader of {name} in epoch {epoch}, but broker {rival} {how}");
             (what, views.partition_state(partition))
         });
     }

@@ -1,4 +1,4 @@
-//! R-QUORUM-SUPERSET: the current leader waits for every member of the stored ISR, and of the one that it knows.
+//! R-QUORUM-SUPERSET: the current leader's maximal ISR includes both the stored ISR and its local ISR.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
@@ -7,14 +7,14 @@ use crate::laws::words;
 pub(in crate::laws) const SOURCE: &str =
     "Vanlightly/kafka-tlaplus, ReplicationQuorumSuperset; hachikuji/kafka-specification, ValidHighWatermark (AsyncIsr)";
 
-/// Judges the stored leader's view, after that or the stored state changed.
+/// Checks the stored leader's ISR after it or the stored state changed.
 pub(in crate::laws) fn judge(partition: usize, views: Views<'_>, ledger: &mut Ledger) {
     let Some(state) = views.store.partition(partition) else { return };
     let Some(broker) = state.leader.and_then(|leader| views.roster.broker_number(leader)) else { return };
     let Some(reign) = views.leaders.reign(broker, partition).filter(|reign| reign.epoch == state.leader_epoch) else {
         return;
     };
-    // It begins before it tells of an ISR.
+    // A new leader is observed before its ISR.
     if reign.maximal_isr.is_empty() {
         return;
     }
@@ -23,7 +23,8 @@ pub(in crate::laws) fn judge(partition: usize, views: Views<'_>, ledger: &mut Le
     if let Some(missing) = missing {
         ledger.breach(Law::QuorumSuperset, views.gate.states(partition), views.at, views.process, || {
             let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
-            let what = format!("broker {id}, leader of {name}, does not wait for broker {missing}");
+            let what =
+                format!("broker {id}, leader of {name}, does not wait for ISR member {missing} before committing");
             (
                 what,
                 format!(

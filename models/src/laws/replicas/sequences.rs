@@ -1,6 +1,5 @@
-//! I-NO-DUPLICATES, I-ORDER and I-EPOCH-ORDER: along the committed log of a partition the batches of an idempotent producer
-//! follow each other without a gap, none stands twice, and its epochs never fall. That what was acknowledged stands there at
-//! all is judged with J-ACK-STABLE.
+//! I-NO-DUPLICATES, I-ORDER and I-EPOCH-ORDER: in a partition's committed log, an idempotent producer's batches have no
+//! gaps or duplicates, and its epoch never decreases. J-ACK-STABLE checks that acknowledged records are present.
 
 use crate::id::ProducerId;
 use crate::kafka::protocol::ProducerMark;
@@ -11,7 +10,7 @@ use crate::shared_vec::SharedVec;
 
 pub(in crate::laws) const SOURCE: &str = "KIP-98, KIP-360; KAFKA-3197, KAFKA-5494";
 
-/// Where each producer stands in the committed log of each partition: its epoch and the sequence that comes next.
+/// Each producer's epoch and next sequence number in each partition's committed log.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct Sequences {
     partitions: SharedVec<Vec<(ProducerId, u16, u32)>>,
@@ -22,7 +21,7 @@ impl Sequences {
         Self { partitions: SharedVec::new(partitions) }
     }
 
-    /// Judges the batches of `from..to` in the log of `broker`, which are committed now.
+    /// Checks the newly committed batches in `range` of `broker`'s log.
     pub(in crate::laws) fn on_commit(
         &mut self,
         partition: usize,
@@ -37,7 +36,7 @@ impl Sequences {
             let Some(mark) = batch.producer else { return };
             [Law::ExactlyOnce, Law::Order, Law::EpochOrder].iter().for_each(|law| ledger.judged(*law, 1));
             let Some((law, expected)) = take(producers, mark, batch.records) else { return };
-            // A gap that is filled later looks like a repetition then; the batch itself tells them apart.
+            // A batch that fills an earlier gap looks like a duplicate; search the log to distinguish them.
             let law = if law == Law::ExactlyOnce && !stands_before(partition, broker, batch, mark, views) {
                 Law::Order
             } else {
@@ -56,7 +55,7 @@ impl Sequences {
         });
     }
 
-    /// The log of `broker` has become the committed one up to `to`: what was lost counts no more.
+    /// Rebuilds the state after `broker`'s log up to `to` replaced the committed log.
     pub(in crate::laws) fn on_rebase(&mut self, partition: usize, broker: usize, to: u64, views: Views<'_>) {
         let producers = &mut self.partitions[partition];
         producers.clear();
@@ -68,7 +67,7 @@ impl Sequences {
     }
 }
 
-/// The producer goes on behind this batch. Returns the law that it breaks with the sequence that was expected.
+/// Advances the producer past this batch. On a violation, returns the invariant and the expected sequence number.
 fn take(producers: &mut Vec<(ProducerId, u16, u32)>, mark: ProducerMark, records: u32) -> Option<(Law, u32)> {
     let next = mark.base_sequence.wrapping_add(records) & LAST_SEQUENCE;
     let Some(entry) = producers.iter_mut().find(|(id, ..)| *id == mark.id) else {
@@ -86,12 +85,12 @@ fn take(producers: &mut Vec<(ProducerId, u16, u32)>, mark: ProducerMark, records
     (mark.base_sequence != expected).then_some((Law::Order, expected))
 }
 
-/// Whether `sequence` comes before `expected`, on the circle of sequences.
+/// Returns whether `sequence` precedes `expected`, allowing for wrap-around.
 fn is_behind(sequence: u32, expected: u32) -> bool {
     expected.wrapping_sub(sequence) & LAST_SEQUENCE < LAST_SEQUENCE / 2
 }
 
-/// Whether an earlier batch of the same log has the same first sequence.
+/// Returns whether an earlier batch of the same log contains this batch's first sequence number.
 fn stands_before(partition: usize, broker: usize, batch: &Batch, mark: ProducerMark, views: Views<'_>) -> bool {
     let mut found = false;
     let before = (0, batch.base_offset);

@@ -1,5 +1,5 @@
-//! R-TRUE-HW-MONOTONIC: no leader cuts its log below `TrueHW` or begins with a shorter one; a leader's high watermark never
-//! falls, and once it has reached the start of its epoch it is not below `TrueHW`.
+//! R-TRUE-HW-MONOTONIC: a leader's log never ends below `TrueHW`, at its election or after a truncation. Its high
+//! watermark never decreases, and is at least `TrueHW` once it has reached the epoch's start offset.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
@@ -7,7 +7,7 @@ use crate::observation::ReplicaRole;
 
 pub(in crate::laws) const SOURCE: &str = "Vanlightly/kafka-tlaplus, monotonicity of the applied high watermark";
 
-/// Judges a report before it is taken into the views.
+/// Checks a reported high watermark before it is added to the views.
 pub(in crate::laws) fn on_report(
     partition: usize,
     broker: usize,
@@ -27,7 +27,8 @@ pub(in crate::laws) fn on_report(
         ledger.breach(Law::TrueHwMonotonic, views.gate.log(partition, value), views.at, views.process, || {
             let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
             let what = format!(
-                "broker {id}, leader of {name} from {}, reports high watermark {value} after {before}",
+                "broker {id}, leader of {name} from offset {}, reports stale high watermark {value} after \
+                 {before}",
                 reign.start
             );
             (what, views.partition_state(partition))
@@ -35,7 +36,7 @@ pub(in crate::laws) fn on_report(
     }
 }
 
-/// Judges the end of a log that belongs to the leader of the current epoch: when it begins, and when it is cut.
+/// Checks the current leader's log end offset, at its election and after a truncation.
 pub(in crate::laws) fn on_log_end(
     partition: usize,
     broker: usize,
@@ -52,7 +53,10 @@ pub(in crate::laws) fn on_log_end(
         ledger.breach(Law::TrueHwMonotonic, views.gate.log(partition, leo), views.at, views.process, || {
             let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
             (
-                format!("the log of broker {id}, leader of {name}, ends at {leo}, below TrueHW"),
+                format!(
+                    "the log of broker {id}, leader of {name}, ends at offset {leo}, below the highest committed \
+                     offset"
+                ),
                 views.partition_state(partition),
             )
         });

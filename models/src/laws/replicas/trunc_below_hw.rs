@@ -1,5 +1,5 @@
-//! R-TRUNC-BELOW-HW: a truncation never removes a committed record, and never goes below the high watermark that the
-//! replica learned in the same life. Cutting a deposed leader's own tail is right even below `TrueHW`.
+//! R-TRUNC-BELOW-HW: a truncation never removes a committed record, and never goes below a high watermark that the same
+//! incarnation of the replica has learned. A deposed leader may truncate its divergent tail even below `TrueHW`.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
@@ -7,7 +7,7 @@ use crate::observation::TruncateReason;
 
 pub(in crate::laws) const SOURCE: &str = "KAFKA-7414, KAFKA-14704";
 
-/// Judges a truncation before the log is cut.
+/// Checks a truncation before it is applied.
 pub(in crate::laws) fn judge(
     partition: usize,
     broker: usize,
@@ -16,7 +16,7 @@ pub(in crate::laws) fn judge(
     views: Views<'_>,
     ledger: &mut Ledger,
 ) {
-    // A full truncation follows a leader whose log starts later; recovery cuts what the crash has taken.
+    // A full truncation follows a leader whose log starts later; recovery removes only what the crash lost.
     if from <= to || matches!(reason, TruncateReason::Full | TruncateReason::Recovery) {
         return;
     }
@@ -32,10 +32,10 @@ pub(in crate::laws) fn judge(
     ledger.breach(Law::TruncBelowHw, permit, views.at, views.process, || {
         let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
         let what = if removes_committed {
-            format!("broker {id} cut {name} from {from} to {to}: the record at {to} is a committed one")
+            format!("broker {id} truncated {name} from offset {from} to {to}, but the record at {to} is committed")
         } else {
             format!(
-                "broker {id} cut {name} from {from} to {to}, below its own high watermark {}",
+                "broker {id} truncated {name} from offset {from} to {to}, below its own high watermark {}",
                 replica.high_watermark
             )
         };

@@ -1,9 +1,9 @@
-//! R-UNCLEAN-EXCLUSION: a replica that lost records in a crash leaves the stored ISR before it counts as a member in its new
-//! life, whether or not what it lost was committed.
+//! R-UNCLEAN-EXCLUSION: a replica that lost records in a crash, committed or not, leaves the stored ISR before its new
+//! incarnation counts as a member.
 //!
-//! ZooKeeper mode does not promise all of it. The last member of an ISR stays (KIP-966), and an ISR that is written after the
-//! crash, by somebody who has not noticed it, keeps the old place (KIP-903). A controller that is elected after the new
-//! registration and lets a place stand that was written before the crash breaks the law.
+//! ZooKeeper mode guarantees this only in part. The last ISR member stays (KIP-966), and an ISR written after the crash
+//! by a writer unaware of it keeps the replica (KIP-903). It is a violation if a controller elected after the new
+//! registration keeps a membership written before the crash.
 
 use crate::kafka::protocol::LeaderAndIsr;
 use crate::laws::ledger::{Law, Ledger, Permit};
@@ -11,15 +11,15 @@ use crate::laws::views::Views;
 
 pub(in crate::laws) const SOURCE: &str = "Vanlightly/kafka-tlaplus; KIP-903, KIP-966";
 
-/// What a crash has done to a replica.
+/// The effect of a crash on a replica.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Mark {
-    /// Nothing, or it has left the ISR since.
+    /// No loss, or it has since left the ISR.
     #[default]
     Clean,
-    /// It may have lost records; its log will show.
+    /// It may have lost records, which will be known when its log is loaded.
     Crashed { left: bool, crossed: bool },
-    /// It has lost records, and has not left the ISR since. `crossed`: an ISR with it was written since.
+    /// It lost records and has not left the ISR since. `crossed` is true if an ISR including it was written since.
     Unclean { crossed: bool },
 }
 
@@ -27,7 +27,7 @@ enum Mark {
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct UncleanExclusion {
     partitions: usize,
-    /// By broker number, then by partition number.
+    /// By broker index, then by partition index.
     marks: Vec<Mark>,
     marked: usize,
 }
@@ -37,7 +37,7 @@ impl UncleanExclusion {
         Self { partitions, marks: vec![Mark::Clean; brokers * partitions], marked: 0 }
     }
 
-    /// A broker died and something that it had written is gone.
+    /// Handles a broker crash that lost unflushed data.
     pub(in crate::laws) fn on_lossy_down(&mut self, broker: usize, views: Views<'_>) {
         let id = views.roster.brokers[broker].0;
         for partition in 0..self.partitions {
@@ -48,7 +48,7 @@ impl UncleanExclusion {
         }
     }
 
-    /// A replica's log ended at `before` when it went down and ends at `after` now.
+    /// Handles a loaded log whose end offset was `before` at the crash and is `after` now.
     pub(in crate::laws) fn on_loaded(
         &mut self,
         partition: usize,
@@ -62,7 +62,7 @@ impl UncleanExclusion {
         self.set(partition, broker, now);
     }
 
-    /// Judges a new stored state.
+    /// Checks a new stored state.
     pub(in crate::laws) fn on_partition_state(
         &mut self,
         partition: usize,
@@ -87,7 +87,7 @@ impl UncleanExclusion {
         }
     }
 
-    /// Judges one replica, if it has to leave the ISR and has become a member that may be elected.
+    /// Reports a replica that should have left the ISR but has become electable.
     pub(in crate::laws) fn judge(&mut self, partition: usize, broker: usize, views: Views<'_>, ledger: &mut Ledger) {
         let Mark::Unclean { crossed } = self.mark(partition, broker) else { return };
         let (id, process) = views.roster.brokers[broker];
@@ -105,7 +105,7 @@ impl UncleanExclusion {
         };
         ledger.breach(Law::UncleanExclusion, permit, views.at, process, || {
             let name = views.roster.name(partition);
-            let what = format!("broker {id} lost records of {name} in a crash and kept its place in the ISR");
+            let what = format!("broker {id} lost records of {name} in a crash but stayed in the ISR");
             (what, views.partition_state(partition))
         });
     }

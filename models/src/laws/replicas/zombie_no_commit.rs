@@ -1,12 +1,12 @@
-//! R-ZOMBIE-NO-COMMIT: once a newer leader has begun, a deposed one that has not heard of it commits nothing that the newer
-//! one did not have when it began: that would need a fetch that was sent afterwards.
+//! R-ZOMBIE-NO-COMMIT: once a newer leader has taken over, a deposed leader commits nothing beyond the new leader's
+//! start offset. That would require a fetch sent after the takeover.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
 
 pub(in crate::laws) const SOURCE: &str = "hachikuji/kafka-specification, Kip320, rule 3";
 
-/// Judges the high watermark that a leader of `epoch` reports.
+/// Checks the high watermark that the leader of `epoch` reports.
 pub(in crate::laws) fn on_report(partition: usize, value: u64, epoch: i32, views: Views<'_>, ledger: &mut Ledger) {
     let Some((newer, start)) = views.leaders.successor(partition, epoch) else { return };
     ledger.judged(Law::ZombieNoCommit, 1);
@@ -16,7 +16,8 @@ pub(in crate::laws) fn on_report(partition: usize, value: u64, epoch: i32, views
     ledger.breach(Law::ZombieNoCommit, views.gate.log(partition, start), views.at, views.process, || {
         let name = views.roster.name(partition);
         let what = format!(
-            "{} reports high watermark {value} of {name} in epoch {epoch}, but epoch {newer} began at {start}",
+            "{} reports high watermark {value} for {name} in epoch {epoch}, but epoch {newer} started at offset \
+             {start}",
             views.who()
         );
         (what, views.partition_state(partition))
