@@ -1,4 +1,4 @@
-//! What the metadata log holds: control records of the quorum, and the cluster's metadata, change by change.
+//! The records of the metadata log: the quorum's control records, and changes to the cluster metadata.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -15,67 +15,70 @@ crate::numbered! {
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(rename_all = "snake_case")]
     pub enum Record {
-        /// The first one of each leader (`LeaderChangeMessage`). For the quorum alone.
+        /// The first record of each leader (`LeaderChangeMessage`). A control record.
         LeaderChange {
-            /// Who leads from here on.
+            /// The new leader.
             leader: BrokerId,
         } = 0,
-        /// Written when nothing else is, so that everybody sees the log move.
+        /// Written when the controller is idle, so that every node sees the log advance.
         NoOp = 1,
-        /// A broker has registered, for the first time or in a new life. It is fenced.
+        /// A broker registered, for the first time or as a new incarnation. It starts fenced.
         RegisterBroker {
-            /// Who.
+            /// The broker.
             broker: BrokerId,
-            /// The offset of this very record.
+            /// The offset of this record.
             broker_epoch: i64,
-            /// Which life of the process.
+            /// The incarnation of its process.
             incarnation: u64,
-            /// Whether it stays fenced; an amended registration keeps what was.
+            /// Whether it is fenced; an amended registration keeps the previous value.
             fenced: bool,
-            /// Whether it is about to stop.
+            /// Whether it is in controlled shutdown.
             shutting_down: bool,
         } = 2,
-        /// A registration changed (`BrokerRegistrationChangeRecord`); `None` is "as before".
+        /// A registration changed (`BrokerRegistrationChangeRecord`); `None` means unchanged.
         BrokerChange {
-            /// Whose.
+            /// The broker.
             broker: BrokerId,
             /// Its epoch.
             broker_epoch: i64,
             /// Whether it is fenced now.
             fenced: Option<bool>,
-            /// It is about to stop.
+            /// Whether it enters controlled shutdown.
             shutting_down: bool,
         } = 3,
         /// A topic has been created; its partitions follow.
         Topic(Topic) = 4,
         /// A partition has been created.
         Partition {
-            /// Which.
+            /// The partition.
             partition: TopicPartition,
             /// Its replicas, preferred leader first.
             replicas: Arc<[BrokerId]>,
-            /// Its first state.
+            /// Its initial state.
             state: Arc<LeaderAndIsr>,
         } = 5,
-        /// A partition's state changed. The record carries the state that results, where the real one has the fields that differ.
+        /// A partition's state changed. This record carries the full new state, whereas Kafka's has only the changed
+        /// fields.
         PartitionChange {
-            /// Which.
+            /// The partition.
             partition: TopicPartition,
-            /// Its state from now on.
+            /// Its new state.
             state: Arc<LeaderAndIsr>,
-            /// Replicas outside of the ISR that hold all that is committed (KIP-966).
+            /// Replicas outside the ISR that hold every committed record (KIP-966).
             eligible: Arc<[BrokerId]>,
-            /// Who led last, while nobody leads: may lead again if there is neither an ISR nor an eligible replica.
+            /// The last leader of a leaderless partition. It may lead again if the ISR and the eligible replicas are
+            /// both empty.
             last_known_leader: Option<BrokerId>,
         } = 6,
-        /// A block of producer ids has been given away; the next one begins here.
+        /// A block of producer ids was allocated.
         ProducerIds {
-            /// To whom.
+            /// The broker that received the block.
             broker: BrokerId,
             /// The first id that is still free.
             next: u64,
         } = 7,
-        /// Who votes from here on, committed or not (`VotersRecord`). For the quorum alone, and only where its voters can change.
+        /// The new voter set, effective even before it is committed (`VotersRecord`). A control record of dynamic
+        /// quorums only.
         Voters(Voters) = 8,
         /// A log directory has failed (`BrokerRegistrationChangeRecord.logDirs`, KIP-858). The replicas in it cannot lead until
         /// their broker restarts.
@@ -89,17 +92,17 @@ crate::numbered! {
 }
 
 impl Record {
-    /// Whether it is the quorum's own: state machines do not see it.
+    /// Returns whether this is a control record, which state machines do not see.
     pub fn is_control(&self) -> bool {
         matches!(self, Self::LeaderChange { .. } | Self::Voters(_))
     }
 
-    /// The voters that it tells of.
+    /// Returns the voter set if this is a voters record.
     pub fn voters(&self) -> Option<&Voters> {
         if let Self::Voters(voters) = self { Some(voters) } else { None }
     }
 
-    /// Bytes in the log, roughly.
+    /// Returns the approximate size in the log, in bytes.
     fn size(&self) -> u32 {
         let ids = |ids: &[BrokerId]| 4 * ids.len() as u32;
         match self {
@@ -116,7 +119,7 @@ impl Record {
     }
 }
 
-/// Records that were appended at once: all of them are in a log, or none.
+/// Records appended atomically: a log has all of them or none.
 #[derive(Clone, Debug)]
 pub struct Batch {
     /// Offset of the first record.
@@ -130,19 +133,19 @@ pub struct Batch {
 }
 
 impl Batch {
-    /// Seals records.
+    /// Creates a batch.
     pub fn new(base_offset: u64, epoch: i32, records: Vec<Record>) -> Self {
         let content = Fingerprint::of(&records);
         let size = BATCH_HEADER + records.iter().map(Record::size).sum::<u32>();
         Self { base_offset, epoch, records: records.into(), content, size }
     }
 
-    /// The offset after its last record.
+    /// Returns the offset after the last record.
     pub fn next_offset(&self) -> u64 {
         self.base_offset + self.records.len() as u64
     }
 
-    /// The last voters that it tells of, with the offset of their record.
+    /// Returns the batch's last voter set and the offset of its record.
     pub(super) fn voters(&self) -> Option<(u64, &Voters)> {
         (self.base_offset..)
             .zip(self.records.iter())
@@ -150,12 +153,12 @@ impl Batch {
             .last()
     }
 
-    /// Bytes, in the log and on the wire.
+    /// Returns the size in bytes, in the log and on the wire.
     pub fn size(&self) -> u32 {
         self.size
     }
 
-    /// Digest of the records alone.
+    /// Returns the digest of the records alone.
     pub(super) fn content(&self) -> u64 {
         self.content
     }
@@ -170,7 +173,7 @@ impl PartialEq for Batch {
 impl Eq for Batch {}
 
 impl Hash for Batch {
-    /// The digest stands for the records.
+    /// Hashes the digest in place of the records.
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.base_offset, self.epoch, self.content).hash(state);
     }

@@ -1,4 +1,4 @@
-//! How the log gets from the leader to the others.
+//! Log replication from the quorum leader to voters and observers.
 
 use std::sync::Arc;
 
@@ -12,17 +12,17 @@ use crate::observation::Observation;
 use crate::time::Instant;
 use crate::world::Ctx;
 
-/// A fetch that found nothing new.
+/// A delayed fetch that found no new records.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Waiting {
     origin: Origin,
     fetch: Fetch,
     until: Instant,
-    /// What it is told if nothing comes, as it was when it asked.
+    /// The response to send on timeout, computed when the fetch arrived.
     empty: RaftResponse,
 }
 
-/// What a node asks for.
+/// The parameters of a fetch request.
 #[derive(Clone, Copy, Debug, Hash)]
 struct Fetch {
     replica: Replica,
@@ -54,7 +54,7 @@ impl Raft {
         }
     }
 
-    /// `tryCompleteFetchRequest`. The offset that a voter asks for is its vote for all that lies below.
+    /// `tryCompleteFetchRequest`. A voter's fetch offset acknowledges every record below it.
     fn answer_fetch(&mut self, ctx: &mut Ctx<'_>, fetch: Fetch) -> RaftResponse {
         let error = self.leaders_error(fetch.epoch);
         if error != ErrorCode::None {
@@ -79,7 +79,7 @@ impl Raft {
         self.response(ErrorCode::None, RaftAnswer::Fetch { high_watermark, diverging, batches })
     }
 
-    /// What keeps this node from answering what only a leader answers, to somebody who knows `epoch` (`validateLeaderOnlyRequest`).
+    /// Returns the error for a leader-only request sent in `epoch` (`validateLeaderOnlyRequest`).
     pub(super) fn leaders_error(&self, epoch: i32) -> ErrorCode {
         let known = self.disk.election.epoch;
         if epoch < known {
@@ -93,7 +93,7 @@ impl Raft {
         }
     }
 
-    /// Writes records as the leader. Fetches that wait get them before the leader's own disk has them.
+    /// Appends records as the leader. Delayed fetches receive them before the leader has flushed them.
     pub(super) fn write(&mut self, ctx: &mut Ctx<'_>, records: Vec<Record>) {
         let batch = Batch::new(self.disk.log().end(), self.disk.election.epoch, records);
         if !self.append_batch(ctx, Arc::new(batch)) {
@@ -136,7 +136,7 @@ impl Raft {
         }
     }
 
-    /// Answers those that may find something now. They are not held back by the disk.
+    /// Completes the delayed fetches that may now have a result, without waiting for the disk.
     fn wake_fetches(&mut self, ctx: &mut Ctx<'_>, finds: impl Fn(&Waiting) -> bool) {
         let (woken, waiting) = std::mem::take(&mut self.waiting).into_iter().partition(finds);
         self.waiting = waiting;
@@ -146,7 +146,7 @@ impl Raft {
         }
     }
 
-    /// Whoever has waited long enough hears what was known when it asked. Returns when the next one has.
+    /// Completes timed-out fetches with the response computed on arrival. Returns the next expiry time.
     pub(super) fn expire_fetches(&mut self, ctx: &mut Ctx<'_>) -> Instant {
         while let Some(waiting) = self.waiting.pop_front_if(|waiting| waiting.until <= ctx.now) {
             self.respond(ctx, waiting.origin, waiting.empty);
@@ -154,7 +154,7 @@ impl Raft {
         self.waiting.iter().map(|waiting| waiting.until).min().unwrap_or(Instant::MAX)
     }
 
-    /// This node leads no longer: whoever waits is to ask another one.
+    /// Fails all delayed fetches because this node is no longer the leader.
     pub(super) fn refuse_waiting(&mut self, ctx: &mut Ctx<'_>) {
         for waiting in std::mem::take(&mut self.waiting) {
             let response = self.response(ErrorCode::NotLeaderOrFollower, RaftAnswer::Heard);
@@ -162,7 +162,7 @@ impl Raft {
         }
     }
 
-    /// Only an answer without an error shows that the leader lives (`resetFetchTimeoutForSuccessfulFetch`).
+    /// Resets the fetch timeout, which only a successful response does (`resetFetchTimeoutForSuccessfulFetch`).
     pub(super) fn heard_leader(&mut self, ctx: &mut Ctx<'_>) {
         if let Role::Follower { deadline, has_fetched, .. } = &mut self.role {
             (*deadline, *has_fetched) = (ctx.now + self.spec.config.fetch_timeout(), true);
@@ -186,7 +186,7 @@ impl Raft {
             let known = self.high_watermark();
             let end = self.disk.log().common_end(end);
             if end < self.disk.log().start() {
-                // Snapshots are of what is committed, too.
+                // Snapshots also contain only committed records.
                 return ctx.exit(TRUNCATED_TOO_FAR);
             }
             self.disk.truncate(ctx, end);
@@ -200,7 +200,7 @@ impl Raft {
             return;
         }
         for batch in batches {
-            // An answer to an earlier question may come after a truncation.
+            // The response to an earlier fetch may arrive after a truncation.
             if batch.base_offset == self.disk.log().end() && !self.append_batch(ctx, batch) {
                 return;
             }

@@ -1,4 +1,4 @@
-//! What a leader of the quorum knows of its followers, and what it is about to write (`LeaderState`, `BatchAccumulator`).
+//! The quorum leader's view of its followers, and its pending records (`LeaderState`, `BatchAccumulator`).
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,43 +11,44 @@ use crate::kafka::kraft::voters::Directory;
 use crate::kafka::kraft::voters::{Replica, Voters};
 use crate::time::{Instant, Span};
 
-/// The leader's side of an epoch.
+/// The leader's state for one epoch.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Leading {
     me: Replica,
-    /// Where the epoch begins.
+    /// The epoch's start offset.
     pub(super) start: u64,
-    /// The least high watermark: that of the epoch's first record, since somebody can be elected who lacks what is older.
+    /// The lowest valid high watermark, just past the epoch's first record. Until that is committed, a voter that lacks
+    /// older records can still be elected.
     pub(super) least: u64,
     voters: Voters,
-    /// Where the logs of controllers end, as far as they have said; one's own among them.
+    /// The last reported log end offset of each controller, including the leader.
     ends: BTreeMap<Replica, u64>,
-    /// Of the other controllers, whether they vote or not.
+    /// Fetch progress of the other controllers, voters or not.
     sightings: BTreeMap<Replica, Sighting>,
-    /// A change of the voters that somebody waits for.
+    /// The pending voter change.
     pub(super) change: Option<Change>,
-    /// Where the record of an upgrade stands that somebody waits for.
+    /// Offset of the record of a pending kraft.version upgrade.
     pub(super) upgrade: Option<u64>,
-    /// Voters that have not heard that it leads.
+    /// Voters that have not acknowledged its leadership.
     pub(super) untold: BTreeSet<BrokerId>,
-    /// When all of them are told again.
+    /// Time of the next BeginQuorumEpoch to all voters.
     pub(super) tell_again: Instant,
-    /// Voters that have fetched since the majority was complete last.
+    /// Voters that have fetched since a majority last did.
     fetched: BTreeSet<BrokerId>,
-    /// When it has to resign, unless nobody else votes.
+    /// The check-quorum deadline, at which it resigns unless it is the only voter.
     deadline: Instant,
     quorum_timeout: Option<Span>,
-    /// Records that wait for company, and when they have waited long enough.
+    /// Records lingering for the next batch, which is written at `write_at`.
     waiting: Vec<Record>,
     pub(super) write_at: Option<Instant>,
     /// The offset of the next record.
     next_offset: u64,
-    /// Its controller wants it to resign.
+    /// Whether its controller has asked it to resign.
     pub(super) resigns: bool,
 }
 
 impl Leading {
-    /// `quorum_timeout`: how long it leads without a majority; `None` for ever.
+    /// `quorum_timeout` is the time it may lead without hearing from a majority; `None` means unlimited.
     pub(super) fn new(me: Replica, voters: Voters, start: u64, now: Instant, quorum_timeout: Option<Span>) -> Self {
         Self {
             me,
@@ -70,13 +71,13 @@ impl Leading {
         }
     }
 
-    /// Others vote from now on: it has appended a record that says so. What they have is known if they have fetched
+    /// Switches to the voter set that it has just appended. New voters that have already fetched keep their progress
     /// (`updateVoterAndObserverStates`).
     pub(super) fn set_voters(&mut self, voters: Voters) {
         self.voters = voters;
     }
 
-    /// Takes records to be written together with others. Returns the offset of the last one.
+    /// Adds records to the next batch and returns the offset of the last one.
     pub(super) fn add(&mut self, records: Vec<Record>, write_at: Instant) -> u64 {
         self.next_offset += records.len() as u64;
         self.waiting.extend(records);
@@ -84,19 +85,19 @@ impl Leading {
         self.next_offset - 1
     }
 
-    /// Takes a record that is to be written now, with all that waits.
+    /// Adds a record and makes the whole pending batch due immediately.
     pub(super) fn add_at_once(&mut self, record: Record, now: Instant) -> u64 {
         let offset = self.add(vec![record], now);
         self.write_at = Some(now);
         offset
     }
 
-    /// The offset of the next record to be added.
+    /// Returns the offset of the next record to be added.
     pub(super) fn next_offset(&self) -> u64 {
         self.next_offset
     }
 
-    /// What is to be written now.
+    /// Takes the pending records if they are due.
     pub(super) fn take_due(&mut self, now: Instant) -> Vec<Record> {
         if self.write_at.is_none_or(|at| at > now) {
             return Vec::new();
@@ -105,8 +106,8 @@ impl Leading {
         std::mem::take(&mut self.waiting)
     }
 
-    /// A controller's log ends at `end`, one's own included. Returns the high watermark that follows (`maybeUpdateHighWatermark`): what more
-    /// than half of the voters have, but only together with a record of this epoch.
+    /// Records the log end offset of a controller, which may be the leader itself. Returns the resulting high watermark
+    /// (`maybeUpdateHighWatermark`): the offset reached by a majority, provided it covers a record of this epoch.
     pub(super) fn on_end(&mut self, replica: Replica, end: u64) -> Option<u64> {
         self.ends.insert(replica, end);
         if replica != self.me && !self.voters.has(replica) {
@@ -117,7 +118,7 @@ impl Leading {
         ends[ends.len() / 2].filter(|end| *end >= self.least)
     }
 
-    /// Another controller fetches from `offset` on: that is where its log ends. Returns the high watermark that follows.
+    /// Records another controller's fetch at `offset`, its log end offset. Returns the resulting high watermark.
     pub(super) fn on_sighting(&mut self, replica: Replica, offset: u64, now: Instant) -> Option<u64> {
         let leader_end = self.ends.get(&self.me).copied().unwrap_or(self.start);
         let sighting = Sighting::of(offset, leader_end, now, self.sighting(replica));
@@ -129,12 +130,13 @@ impl Leading {
         self.sightings.get(&replica).copied()
     }
 
-    /// A node has fetched: once enough voters have, the leader goes on leading (`updateCheckQuorumForFollowingVoter`).
+    /// Records a fetch, and resets the check-quorum deadline once a majority has fetched
+    /// (`updateCheckQuorumForFollowingVoter`).
     pub(super) fn on_fetch(&mut self, from: Replica, now: Instant) {
         if self.voters.has(from) {
             self.fetched.insert(from.node);
         }
-        // A majority, of which it is one itself if it votes.
+        // The leader counts towards the majority if it is a voter.
         let needed = self.voters.len() / 2 + 1 - usize::from(self.voters.has(self.me));
         if self.fetched.len() >= needed {
             self.fetched.clear();
@@ -142,12 +144,13 @@ impl Leading {
         }
     }
 
-    /// When it has to resign. Where one alone votes, nobody else could fetch (KAFKA-16144).
+    /// Returns the time at which it must resign. A sole voter has no deadline, since no other voter could fetch
+    /// (KAFKA-16144).
     pub(super) fn quorum_deadline(&self) -> Instant {
         if self.voters.len() == 1 { Instant::MAX } else { self.deadline }
     }
 
-    /// The other voters, the one that has most first.
+    /// Returns the other voters, longest log first.
     pub(super) fn successors(&self) -> Vec<BrokerId> {
         let mut others: Vec<_> = self.voters.iter().filter(|voter| *voter != self.me).collect();
         others.sort_by_key(|voter| (Reverse(self.ends.get(voter).copied()), voter.node));
@@ -163,7 +166,7 @@ fn the_high_watermark_needs_a_majority_and_a_record_of_the_own_epoch() {
     let mut three = leading(3);
     assert_eq!([three.on_end(voter(1), 12), three.on_end(voter(2), 10)], [None, None], "not beyond the epoch's start");
     assert_eq!([three.on_end(voter(2), 11), three.on_end(voter(3), 12)], [Some(11), Some(12)]);
-    assert_eq!(three.on_end(voter(4), 99), None, "no voter");
+    assert_eq!(three.on_end(voter(4), 99), None, "not a voter");
     let replaced = Replica { directory: Directory::FIRST.replaced(), ..voter(3) };
     assert_eq!(three.on_end(replaced, 99), None, "a voter's id on another disk");
     let mut four = leading(4);

@@ -1,4 +1,5 @@
-//! The replicated log of one node (`KafkaMetadataLog`): batches with the epochs of their leaders, and what of them a power loss leaves.
+//! One node's replicated log (`KafkaMetadataLog`): batches with their leader epochs, and the part that survives a power
+//! loss.
 
 mod snapshots;
 
@@ -11,7 +12,7 @@ use crate::kafka::kraft::snapshot::Snapshot;
 use crate::kafka::kraft::voters::Voters;
 use crate::kafka::protocol::EpochEnd;
 
-/// Batches of a chunk. Clones share all chunks until they write.
+/// Batches per chunk. Clones share chunks until they write to them.
 const CHUNK: usize = 64;
 
 #[derive(Clone, Debug)]
@@ -21,48 +22,49 @@ struct Entry {
     digest: u64,
 }
 
-/// Where an epoch begins (`LeaderEpochFileCache`).
+/// The start offset of an epoch (`LeaderEpochFileCache`).
 #[derive(Clone, Copy, Debug, Hash)]
 struct EpochStart {
     epoch: i32,
     start: u64,
 }
 
-/// Batches without holes, from offset 0 or the end of a snapshot on.
+/// Contiguous batches, starting at offset 0 or at the end of a snapshot.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Log {
     chunks: Vec<Arc<Vec<Entry>>>,
     len: usize,
-    /// Nobody reads what lies below, which the oldest snapshot stands for.
+    /// The log start offset. The oldest snapshot covers the records below it.
     start: u64,
     end: u64,
-    /// Digest of what lies below the first batch.
+    /// Digest of the records before the first batch.
     base: u64,
-    /// Of all batches.
+    /// Total size of all batches.
     bytes: u64,
-    /// The oldest first.
+    /// Snapshots, oldest first.
     snapshots: Vec<Arc<Snapshot>>,
     epochs: Vec<EpochStart>,
-    /// The voters that its records tell of, with their offsets (`VoterSetHistory`).
+    /// The voter sets in the log, with their offsets (`VoterSetHistory`).
     voters: Vec<(u64, Voters)>,
-    /// Everything below is on the disk itself.
+    /// Records below this offset are flushed.
     synced: u64,
-    /// Rises when batches are cut, so that a flush that began before does not vouch for what was appended since.
+    /// Incremented on truncation, so that an earlier flush does not cover batches appended since.
     generation: u64,
 }
 
 impl Log {
-    /// The offset of the first record that can be read.
+    /// Returns the offset of the first readable record.
     pub(super) fn start(&self) -> u64 {
         self.start
     }
 
-    /// The offset after the last record.
+    /// Returns the offset after the last record.
     pub(super) fn end(&self) -> u64 {
         self.end
     }
 
-    /// The epoch of the last batch, or of the leadership that began behind it (`lastFetchedEpoch`); 0 in an empty log.
+    /// Returns the epoch of the last batch, or of a leadership that began after it (`lastFetchedEpoch`); 0 if the log
+    /// is empty.
     pub(super) fn last_epoch(&self) -> i32 {
         self.epochs.last().map_or(0, |last| last.epoch)
     }
@@ -71,29 +73,29 @@ impl Log {
         self.synced < self.end
     }
 
-    /// What a flush that begins now vouches for.
+    /// Returns the end offset and generation that a flush started now would cover.
     pub(super) fn mark(&self) -> (u64, u64) {
         (self.end, self.generation)
     }
 
-    /// The flush that began at `mark` has ended.
+    /// Records the completion of the flush that began at `mark`.
     pub(super) fn mark_synced(&mut self, (end, generation): (u64, u64)) {
         if generation == self.generation {
             self.synced = self.synced.max(end.min(self.end));
         }
     }
 
-    /// The last voters that it tells of, committed or not.
+    /// Returns the latest voter set in the log, committed or not.
     pub(super) fn voters(&self) -> Option<&(u64, Voters)> {
         self.voters.last()
     }
 
-    /// Digest of everything below the log's end.
+    /// Returns the digest of the whole log.
     pub(super) fn digest(&self) -> u64 {
         self.len.checked_sub(1).map_or(self.base, |last| self.entry(last).digest)
     }
 
-    /// `initializeLeaderEpoch`: an epoch begins at the log's end.
+    /// `initializeLeaderEpoch`: starts an epoch at the log end offset.
     pub(super) fn begin_epoch(&mut self, epoch: i32) {
         self.assign(epoch, self.end);
     }
@@ -120,7 +122,7 @@ impl Log {
         }
     }
 
-    /// Batches from the one that holds `from` on, of at most `max_bytes` in all, but at least one.
+    /// Reads batches starting with the one that contains `from`: up to `max_bytes`, but at least one batch.
     pub(super) fn read(&self, from: u64, max_bytes: u32) -> Vec<Arc<Batch>> {
         let mut left = max_bytes;
         let mut batches = Vec::new();
@@ -135,14 +137,14 @@ impl Log {
         batches
     }
 
-    /// The batch that holds `offset`, if it ends at or before `end`.
+    /// Returns the batch that contains `offset`, if it ends at or before `end`.
     pub(super) fn batch_at(&self, offset: u64, end: u64) -> Option<&Arc<Batch>> {
         let index = self.index_of(offset);
         (index < self.len).then(|| &self.entry(index).batch).filter(|batch| batch.next_offset() <= end)
     }
 
-    /// Where a reader's log parts from this one, if it ends at `offset` and its last epoch is `epoch` (`validateOffsetAndEpoch`): the
-    /// largest epoch of this log that is not above `epoch`, and its end.
+    /// Checks whether a log that ends at `offset` in `epoch` diverges from this one (`validateOffsetAndEpoch`). If so,
+    /// returns the largest local epoch not above `epoch`, and its end offset.
     pub(super) fn divergence(&self, offset: u64, epoch: i32) -> Option<EpochEnd> {
         if offset == 0 && epoch == 0 {
             return None;
@@ -157,7 +159,8 @@ impl Log {
         let end_offset = self.epochs.get(above).map_or(self.end, |next| next.start);
         match above.checked_sub(1) {
             Some(floor) => EpochEnd { epoch: self.epochs[floor].epoch, end_offset },
-            // Older than all that is known: it ends where that begins, and the reader cuts it off there.
+            // An epoch older than all known ones ends where the first known one starts, and the fetcher truncates
+            // there.
             None => match self.epochs.first() {
                 Some(first) => EpochEnd { epoch, end_offset: first.start },
                 None => EpochEnd { epoch: 0, end_offset },
@@ -165,13 +168,14 @@ impl Log {
         }
     }
 
-    /// Up to where this log is that of the leader, as far as its answer tells (`truncateToEndOffset`).
+    /// Returns the offset up to which this log matches the leader's, based on its diverging epoch
+    /// (`truncateToEndOffset`).
     pub(super) fn common_end(&self, leader: EpochEnd) -> u64 {
         let own = self.end_of_epoch(leader.epoch);
         if own.epoch == leader.epoch { leader.end_offset.min(own.end_offset) } else { own.end_offset }
     }
 
-    /// Cuts the log so that it ends at `to`, or at the beginning of the batch that holds it. Returns the bytes cut.
+    /// Truncates the log to `to`, or to the start of the batch that contains it. Returns the bytes removed.
     pub(super) fn truncate(&mut self, to: u64) -> u64 {
         let keep = self.index_of(to);
         let bytes: u64 = (keep..self.len).map(|index| u64::from(self.entry(index).batch.size())).sum();
@@ -197,7 +201,8 @@ impl Log {
         bytes
     }
 
-    /// Power loss: of the batches that were not flushed as many survive as `survivors` says of their number. Returns the bytes lost.
+    /// Applies a power loss. `survivors` maps the number of unflushed batches to the number that survive. Returns the
+    /// bytes lost.
     pub(super) fn lose_page_cache(&mut self, survivors: impl FnOnce(u64) -> u64) -> u64 {
         let first = self.index_of(self.synced);
         let unsynced = self.len - first;
@@ -209,7 +214,7 @@ impl Log {
         lost
     }
 
-    /// The process has ended, and what it had written is there: an epoch without a record is forgotten.
+    /// Reloads the log after a crash without data loss. Epochs without records are forgotten.
     pub(super) fn reload(&mut self) {
         self.truncate(self.end);
     }
@@ -228,7 +233,7 @@ impl Log {
         &self.chunks[index / CHUNK][index % CHUNK]
     }
 
-    /// The index of the batch that holds `offset`, or the number of batches if it is not below the end.
+    /// Returns the index of the batch that contains `offset`, or the batch count if `offset` is at or past the end.
     fn index_of(&self, offset: u64) -> usize {
         if offset >= self.end || self.len == 0 {
             return self.len;
@@ -239,7 +244,7 @@ impl Log {
 }
 
 impl Hash for Log {
-    /// The digest stands for the batches.
+    /// Hashes the digest in place of the batches.
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.len, self.end, self.synced, self.generation).hash(state);
         self.digest().hash(state);
@@ -254,7 +259,7 @@ mod tests {
     use super::*;
     use crate::kafka::kraft::records::Record;
 
-    /// A log with one record a batch, given by their epochs.
+    /// Builds a log of single-record batches with the given epochs.
     fn log(epochs: impl IntoIterator<Item = i32>) -> Log {
         let mut log = Log::default();
         for epoch in epochs {
@@ -264,7 +269,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_log_equals_one_that_was_never_longer() {
+    fn a_truncated_log_equals_one_that_was_never_longer() {
         for keep in [0, 1, 63, 64, 65, 128, 199] {
             let mut cut = log((0..200).map(|n| 1 + n / 100));
             cut.truncate(keep as u64);
@@ -274,7 +279,7 @@ mod tests {
     }
 
     #[test]
-    fn a_follower_that_is_told_where_it_parts_ends_up_with_the_leaders_log() {
+    fn a_diverging_follower_truncates_to_a_prefix_of_the_leaders_log() {
         let leader = log([2, 2, 3, 5, 5]);
         let parting = [vec![2; 4], vec![2, 2, 4, 4, 4], vec![2, 2, 3, 3, 3], vec![4], vec![2, 2, 3, 5, 5, 5], vec![1]];
         for follower in parting {
@@ -283,9 +288,9 @@ mod tests {
             while let Some(end) = leader.divergence(own.end(), own.last_epoch()) {
                 own.truncate(own.common_end(end));
                 rounds += 1;
-                assert!(rounds < 5, "{follower:?} does not settle");
+                assert!(rounds < 5, "{follower:?} does not converge");
             }
-            assert!(rounds > 0, "{follower:?} parts from the leader");
+            assert!(rounds > 0, "{follower:?} diverges from the leader");
             let mut whole = leader.clone();
             whole.truncate(own.end());
             assert_eq!(own.digest(), whole.digest(), "{follower:?}");

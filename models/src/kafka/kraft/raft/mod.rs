@@ -1,18 +1,18 @@
 //! A node of the metadata quorum (`KafkaRaftClient`): a voter, or an observer that only reads the log.
 //!
-//! It is a part of a process: a thread of its own there, which waits for the disk whenever it writes. Its owner hands it what concerns it,
-//! and takes [`RaftEvent`]s from it.
+//! It models one thread of a process, which blocks on the disk whenever it writes. The owning process forwards the
+//! relevant inputs and takes [`RaftEvent`]s from it.
 //!
-//! | file | what | in Kafka |
+//! | file | contents | in Kafka |
 //! |---|---|---|
-//! | `poll` | what each role does when its time has come | `pollCurrentState` |
-//! | `role`, `leader` | the roles, and what they know | `EpochState` and its kinds |
-//! | `election` | votes, new epochs, transitions | `QuorumState`, handlers of Vote, BeginQuorumEpoch, EndQuorumEpoch |
-//! | `change`, `upgrade` | other voters, and whether there can be any | `AddVoterHandler`, `RemoveVoterHandler` |
-//! | `fetch` | how the log gets to the others | handlers of Fetch, `ThresholdPurgatory` |
+//! | `poll` | the timed actions of each role | `pollCurrentState` |
+//! | `role`, `leader` | the roles and their state | `EpochState` and its subtypes |
+//! | `election` | votes, epochs, transitions | `QuorumState`, handlers of Vote, BeginQuorumEpoch, EndQuorumEpoch |
+//! | `change`, `upgrade` | voter changes, and the upgrade that enables them | `AddVoterHandler`, `RemoveVoterHandler` |
+//! | `fetch` | log replication | handlers of Fetch, `ThresholdPurgatory` |
 //! | `network` | requests and connections | `RequestManager`, `KafkaNetworkChannel` |
-//! | `snapshots` | what the log comes to, and who needs that | handlers of FetchSnapshot |
-//! | `log`, `disk` | what is kept | `KafkaMetadataLog`, `FileQuorumStateStore` |
+//! | `snapshots` | writing and transferring snapshots | handlers of FetchSnapshot |
+//! | `log`, `disk` | persistent state | `KafkaMetadataLog`, `FileQuorumStateStore` |
 
 mod change;
 mod disk;
@@ -52,36 +52,38 @@ use crate::random::Random;
 use crate::time::{Instant, Span};
 use crate::world::{Ctx, Message, Timer};
 
-/// What a node is made of.
+/// The configuration of a quorum node.
 #[derive(Clone, Debug, Hash)]
 pub struct RaftSpec {
-    /// `node.id`. A broker that is a controller too has a number here that no voter has: the controller beside it votes.
+    /// `node.id`. The broker half of a combined node gets an id here that no voter has; its controller half is the
+    /// voter.
     pub me: BrokerId,
-    /// Where the controllers listen, those without a vote included.
+    /// The addresses of all controllers, including non-voters.
     pub controllers: Addresses,
-    /// Who is asked for the leader (`controller.quorum.bootstrap.servers`, or else `controller.quorum.voters`).
+    /// The nodes asked for the leader (`controller.quorum.bootstrap.servers`, or else `controller.quorum.voters`).
     pub bootstrap: Arc<[BrokerId]>,
-    /// Who votes at first, where that can change (`kafka-storage.sh format --initial-controllers`, kraft.version 1). Without it all
-    /// controllers vote, whatever disk they have (`controller.quorum.voters`).
+    /// The initial voters of a dynamic quorum (`kafka-storage.sh format --initial-controllers`, kraft.version 1). If
+    /// `None`, all controllers are voters regardless of directory id (`controller.quorum.voters`).
     pub initial: Option<Voters>,
-    /// Its time-outs.
+    /// The quorum properties, such as timeouts.
     pub config: Arc<QuorumConfig>,
-    /// What its release does.
+    /// The behaviour of its Kafka version.
     pub rules: Rules,
-    /// Which known defects it has.
+    /// The enabled known bugs.
     pub defects: Defects,
     /// `socket.connection.setup.timeout.ms` and its maximum.
     pub setup_timeouts: (Span, Span),
 }
 
-/// What the state machine behind a node hears (`RaftClient.Listener`), in order.
+/// An event for the node's state machine (`RaftClient.Listener`), delivered in order.
 #[derive(Clone, Debug, Hash)]
 pub enum RaftEvent {
     /// These records are committed.
     Commit(Arc<Batch>),
-    /// All records below the end of this snapshot are committed, and have come to this.
+    /// The state produced by all records below the snapshot's end offset, which are committed.
     Snapshot(Arc<Snapshot>),
-    /// Another epoch, or its leader has become known. A node hears of its own leadership when it has heard of all records before it.
+    /// The epoch changed, or its leader became known. A node learns of its own leadership only after all earlier
+    /// records were delivered.
     Leader(Leadership),
 }
 
@@ -90,11 +92,11 @@ pub enum RaftEvent {
 pub struct Leadership {
     /// The epoch.
     pub epoch: i32,
-    /// Who leads in it.
+    /// The epoch's leader, if known.
     pub leader: Option<BrokerId>,
 }
 
-/// What waits for the thread.
+/// An item in the Raft thread's inbox.
 #[derive(Clone, Debug, Hash)]
 enum Inbound {
     Request(Origin, RaftRequest),
@@ -103,35 +105,35 @@ enum Inbound {
     Upgrade,
 }
 
-/// See the module.
+/// A voter or observer of the metadata quorum (`KafkaRaftClient`).
 #[derive(Clone, Debug, Hash)]
 pub struct Raft {
     spec: Arc<RaftSpec>,
     disk: Disk,
     role: Role,
-    /// Nobody knows one after a start or an election.
+    /// Unknown after a start or an election.
     high_watermark: Option<u64>,
     network: Network,
     /// Fetches that wait for records.
     waiting: VecDeque<Waiting>,
     inbox: VecDeque<Inbound>,
-    /// Answers that wait for the disk.
+    /// Responses held back until a flush completes.
     held: Vec<(Origin, RaftResponse)>,
     events: VecDeque<RaftEvent>,
-    /// The next record that the state machine has not heard of.
+    /// Offset of the next record to deliver to the state machine.
     delivered: u64,
-    /// When to look next for snapshots that are not to be kept.
+    /// Time of the next snapshot retention check.
     cleans_at: Instant,
-    /// What the state machine has heard of the leadership.
+    /// The leadership last reported to the state machine.
     told: Leadership,
     alarm: Option<(TimerId, Instant)>,
     change_end: Option<VoterChangeEnd>,
-    /// Set once the process is to end: until when it tries to hand over.
+    /// The deadline for handing over leadership, set once shutdown begins.
     stopping: Option<Instant>,
 }
 
 impl Raft {
-    /// A node that has never run.
+    /// Creates a node with a freshly formatted disk.
     pub fn new(spec: RaftSpec) -> Self {
         let disk = match &spec.initial {
             Some(initial) => {
@@ -164,52 +166,52 @@ impl Raft {
         }
     }
 
-    /// The process starts, for the first time or again.
+    /// Starts or restarts the node.
     pub fn start(&mut self, ctx: &mut Ctx<'_>) {
         if std::mem::take(&mut self.disk.is_replacement) && self.is_controller() {
             ctx.observe(Observation::QuorumDiskReplaced { votes: self.is_voter() });
         }
         self.take_first_role(ctx);
-        // What a killed process had written may not be on the disk itself, and others count it.
+        // A killed process may have left unflushed records, which other nodes will count as replicated.
         self.disk.flush_log(ctx);
         self.run(ctx);
     }
 
-    /// A request came from another node.
+    /// Handles a request from another node.
     pub fn on_request(&mut self, ctx: &mut Ctx<'_>, origin: Origin, request: RaftRequest) {
         if request == RaftRequest::ApiVersions {
-            // Answered by whoever accepts connections.
+            // Answered by the socket server, not by the Raft thread.
             return send(ctx, origin, self.response(ErrorCode::None, RaftAnswer::Heard));
         }
         self.inbox.push_back(Inbound::Request(origin, request));
         self.run(ctx);
     }
 
-    /// Whether it has dialled this connection.
+    /// Returns whether this node opened the connection.
     pub fn owns(&self, conn: ConnId) -> bool {
         self.network.owner(conn).is_some()
     }
 
-    /// Something happened on a connection of its own.
+    /// Handles an event on one of its outbound connections.
     pub fn on_conn(&mut self, ctx: &mut Ctx<'_>, input: ConnInput) {
         let Some(node) = self.network.owner(input.conn()) else { return };
         let outcomes = self.network.on_conn(ctx, node, input);
         self.take(ctx, outcomes);
     }
 
-    /// A timer of its connection to `node` fired.
+    /// Handles a timer of its connection to `node`.
     pub fn on_channel_timer(&mut self, ctx: &mut Ctx<'_>, node: BrokerId, kind: ChannelTimerKind) {
         let outcomes = self.network.on_timer(ctx, node, kind);
         self.take(ctx, outcomes);
     }
 
-    /// It set this timer to look again.
+    /// Handles the poll timer.
     pub fn on_timer(&mut self, ctx: &mut Ctx<'_>) {
         self.alarm = None;
         self.run(ctx);
     }
 
-    /// A request to the disk has ended. Returns whether it was one of its own.
+    /// Handles a disk completion. Returns whether the request was this node's.
     pub fn on_disk(&mut self, ctx: &mut Ctx<'_>, token: DiskToken, result: Result<(), DiskError>) -> bool {
         let voted = self.disk.vote();
         let (start, end) = (self.disk.log().start(), self.disk.log().end());
@@ -217,7 +219,7 @@ impl Raft {
         if result.is_err() {
             ctx.exit(DISK_FAILED);
         } else {
-            // Nobody hears of a vote before it is stored, and a node that dies sooner has not voted.
+            // A vote is not sent before it is persisted, so a node that crashes earlier has not voted.
             if let Some((epoch, candidate)) = self.disk.vote().filter(|vote| Some(*vote) != voted) {
                 ctx.observe(Observation::QuorumVote { epoch, candidate });
             }
@@ -229,13 +231,13 @@ impl Raft {
         true
     }
 
-    /// What the state machine has not heard, the oldest first. While the thread waits for its disk there is nothing.
+    /// Returns the next event for the state machine, or `None` while the thread waits for the disk.
     pub fn next_event(&mut self) -> Option<RaftEvent> {
         if self.disk.is_busy() { None } else { self.events.pop_front() }
     }
 
-    /// Appends records in one batch, as the leader of `epoch` (`prepareAppend`). Returns the offset of the last one, or nothing if the node
-    /// does not lead in that epoch.
+    /// Appends records in one batch as the leader of `epoch` (`prepareAppend`). Returns the offset of the last one, or
+    /// `None` if the node is not the leader of that epoch.
     pub fn append(&mut self, ctx: &mut Ctx<'_>, epoch: i32, records: Vec<Record>) -> Option<u64> {
         let linger = super::config::ms(self.spec.config.append_linger_ms);
         let leading = match &mut self.role {
@@ -247,7 +249,7 @@ impl Raft {
         Some(last)
     }
 
-    /// The offset that the next appended record will have; of nodes that do not lead the end of the log.
+    /// Returns the offset that the next appended record will have, or the log end offset on a non-leader.
     pub fn next_offset(&self) -> u64 {
         match &self.role {
             Role::Leader(leading) => leading.next_offset(),
@@ -255,7 +257,7 @@ impl Raft {
         }
     }
 
-    /// The controller of this node gives up its leadership.
+    /// Resigns the leadership of `epoch` at the controller's request.
     pub fn resign(&mut self, ctx: &mut Ctx<'_>, epoch: i32) {
         if let Role::Leader(leading) = &mut self.role
             && self.disk.election.epoch == epoch
@@ -265,36 +267,36 @@ impl Raft {
         }
     }
 
-    /// Who leads, as far as this node knows.
+    /// Returns the epoch and leader known to this node.
     pub fn leadership(&self) -> Leadership {
         let election = self.disk.election;
         Leadership { epoch: election.epoch, leader: election.leader }
     }
 
-    /// Whether it leads, as far as it knows.
+    /// Returns whether this node considers itself the leader.
     pub fn leads(&self) -> bool {
         matches!(self.role, Role::Leader(_))
     }
 
-    /// Where that one listens.
+    /// Returns the known leader and its address.
     pub fn leader_address(&self) -> Option<(BrokerId, Address)> {
         let leader = self.disk.election.leader?;
         self.spec.controllers.get(&leader).map(|address| (leader, *address))
     }
 
-    /// The process is to end: a leader hands over first.
+    /// Begins a graceful shutdown. A leader hands over first.
     pub fn stop(&mut self, ctx: &mut Ctx<'_>) {
         self.stopping.get_or_insert(ctx.now + SHUTDOWN_TIMEOUT);
         self.run(ctx);
     }
 
-    /// Whether the process may end (`maybeCompleteShutdown`): somebody else leads, or it has taken too long.
+    /// Returns whether shutdown is complete (`maybeCompleteShutdown`): another node leads, or the timeout has expired.
     pub fn has_stopped(&self, now: Instant) -> bool {
         let others_lead = self.disk.election.leader.is_some_and(|leader| leader != self.spec.me);
         self.stopping.is_some_and(|until| now >= until || !self.is_voter() || self.voters().len() == 1 || others_lead)
     }
 
-    /// The process has ended. Returns whether anything that it had written is lost.
+    /// Applies a crash. Returns whether any written data was lost.
     pub fn crash(&mut self, loss: Loss, random: &mut Random) -> bool {
         let lost = self.disk.crash(loss, random);
         *self = Self::with_disk(Arc::clone(&self.spec), std::mem::take(&mut self.disk));
@@ -306,7 +308,7 @@ impl Raft {
         self.run(ctx);
     }
 
-    /// The thread's loop (`poll`): it looks at its role, then at one message, until it has to wait.
+    /// The thread's loop (`poll`): polls the current role, then handles one message, until it has to wait.
     fn run(&mut self, ctx: &mut Ctx<'_>) {
         loop {
             if self.disk.is_busy() {
@@ -330,13 +332,13 @@ impl Raft {
                     } else if is_awaited && let Some(response) = outcome.response {
                         let (before, refused) = (self.leadership(), response.error != ErrorCode::None);
                         self.on_response(ctx, outcome.from, response);
-                        // A real node asks again as fast as the network allows.
+                        // A real node retries as fast as the network allows.
                         if refused && self.leadership() == before {
                             self.network.back_off(ctx.now, outcome.from);
                         }
                     }
                 }
-                // Without a time its role has changed.
+                // No wake-up time means that the role has changed.
                 None => {
                     if let Some(wake) = wake {
                         return self.sleep_until(ctx, wake);
@@ -401,7 +403,8 @@ impl Raft {
         }
     }
 
-    /// Voters vouch for what they have flushed, and any controller may become one at any time.
+    /// Flushes on controllers: voters acknowledge only flushed records, and any controller may become a voter at any
+    /// time.
     fn flush_log(&mut self, ctx: &mut Ctx<'_>) {
         if self.is_controller() && !self.spec.defects.has(Defect::VouchedBeforeFlush) {
             self.disk.flush_log(ctx);
@@ -421,7 +424,7 @@ impl Raft {
         RaftResponse { error, epoch, leader, answer }
     }
 
-    /// Sends a request when the node can take one. Returns when to look again.
+    /// Sends a request if the target is ready for one. Returns the time to poll again.
     fn request(&mut self, ctx: &mut Ctx<'_>, to: BrokerId, request: RaftRequest) -> Instant {
         let ready = self.network.ready_at(to);
         if ready > ctx.now {
@@ -432,7 +435,7 @@ impl Raft {
         self.network.ready_at(to)
     }
 
-    /// The high watermark has risen: the state machine hears of what lies below.
+    /// Delivers the records below the high watermark to the state machine.
     fn deliver(&mut self) {
         self.deliver_snapshot();
         let end = self.high_watermark.unwrap_or(0);
@@ -447,7 +450,7 @@ impl Raft {
         let leadership = self.leadership();
         let caught_up = match &self.role {
             Role::Leader(leading) => self.delivered > leading.start,
-            // Of a leadership of its earlier life it must not make use.
+            // It must not use the leadership of a previous incarnation.
             Role::Resigned { .. } => false,
             _ => true,
         };
@@ -470,27 +473,27 @@ impl Raft {
         ctx.observe(Observation::QuorumRole { role, epoch, leader, end: self.disk.log().end() });
     }
 
-    /// Who is not a voter is an observer.
+    /// Returns whether this node is a voter rather than an observer.
     fn is_voter(&self) -> bool {
         self.voters().has(self.replica())
     }
 
-    /// Whether it is no broker that only reads the log.
+    /// Returns whether this node is a controller rather than a broker that only reads the log.
     fn is_controller(&self) -> bool {
         self.spec.controllers.contains_key(&self.spec.me)
     }
 
-    /// Itself, with the disk that it has.
+    /// Returns this node's id and directory id.
     pub fn replica(&self) -> Replica {
         Replica { node: self.spec.me, directory: self.disk.directory }
     }
 
-    /// Who votes, as far as this node knows: what it has read counts, committed or not.
+    /// Returns the latest voter set that this node has read, committed or not.
     pub fn voters(&self) -> &Voters {
         self.disk.voters()
     }
 
-    /// All voters but itself.
+    /// Returns all voters except this node.
     fn others(&self) -> Vec<Replica> {
         self.voters().iter().filter(|voter| voter.node != self.spec.me).collect()
     }
@@ -501,7 +504,7 @@ fn send(ctx: &mut Ctx<'_>, origin: Origin, response: RaftResponse) {
     ctx.send(origin.conn, Message::Kafka(Frame::response(origin.correlation, response)));
 }
 
-/// `IOException` in the metadata log's directory: the process does not go on without it.
+/// `IOException` in the metadata log directory, which is fatal.
 const DISK_FAILED: &str = "the directory of the metadata log failed";
 /// `KafkaRaftClientDriver.shutdown`.
 const SHUTDOWN_TIMEOUT: Span = Span::from_secs(5);

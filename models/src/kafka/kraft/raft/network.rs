@@ -1,4 +1,5 @@
-//! Requests to other nodes of the quorum: one at a time to each, over connections of their own (`RequestManager`, `KafkaNetworkChannel`).
+//! Requests to other quorum nodes, one at a time per node, over dedicated connections (`RequestManager`,
+//! `KafkaNetworkChannel`).
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -13,7 +14,7 @@ use crate::kafka::{Addresses, Timer as KafkaTimer};
 use crate::time::{Instant, Span};
 use crate::world::{Ctx, Timer};
 
-/// What came of a request.
+/// The result of a request.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Outcome {
     pub(super) from: BrokerId,
@@ -22,7 +23,7 @@ pub(super) struct Outcome {
     pub(super) response: Option<RaftResponse>,
 }
 
-/// What the quorum's thread thinks of a node (`ConnectionState`). The connection may be busy with a request that it has forgotten.
+/// The Raft thread's request state for a node (`ConnectionState`). The connection may still carry a forgotten request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 enum Expecting {
     #[default]
@@ -41,23 +42,23 @@ enum Expecting {
 struct Peer {
     channel: Channel,
     unsent: VecDeque<(u64, RaftRequest, Instant)>,
-    /// The request on the wire: its number there, and ours.
+    /// The request in flight: its correlation id and our request number.
     sent: Option<(u32, u64)>,
     expecting: Expecting,
 }
 
-/// See the module.
+/// The Raft client's connections and outstanding requests.
 ///
-/// Its thread sleeps in `Selector.poll` until something happens on a connection or there is something to send, for
-/// `controller.quorum.request.timeout.ms` at most. Only then it looks for what has timed out (`handleTimedOutConnections`,
-/// `handleTimedOutRequests`): a node that has nothing to say notices a dead connection seconds late.
+/// The network thread sleeps in `Selector.poll` until a connection has an event or there is something to send, for at
+/// most `controller.quorum.request.timeout.ms`. Only then does it check for timeouts (`handleTimedOutConnections`,
+/// `handleTimedOutRequests`), so an idle node notices a dead connection seconds late.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Network {
     addresses: Addresses,
     limits: ChannelLimits,
-    /// When the thread last began to sleep.
+    /// Time at which the thread last went to sleep.
     asleep_since: Instant,
-    /// What has timed out without being noticed, and when it will be at the latest.
+    /// Timeouts not yet noticed, each with a timer for the latest time it will be.
     overdue: Vec<(BrokerId, ChannelTimerKind, TimerId)>,
     request_timeout: Span,
     retry_backoff: Span,
@@ -66,7 +67,7 @@ pub(super) struct Network {
 }
 
 impl Network {
-    /// Nodes are reached at `addresses`. The connection's own time-outs are those of the broker's options.
+    /// Creates a network to the nodes at `addresses`. The connection setup timeouts come from the broker's properties.
     pub(super) fn new(addresses: Addresses, config: &QuorumConfig, setup_timeouts: (Span, Span)) -> Self {
         let limits = ChannelLimits {
             setup_timeout: setup_timeouts.0,
@@ -88,12 +89,12 @@ impl Network {
         }
     }
 
-    /// Whose connection it is.
+    /// Returns the node that a connection leads to.
     pub(super) fn owner(&self, conn: ConnId) -> Option<BrokerId> {
         self.peers.iter().find(|(_, peer)| peer.channel.conn() == Some(conn)).map(|(id, _)| *id)
     }
 
-    /// When a request can be sent to a node; now or earlier if at once.
+    /// Returns the earliest time a request can be sent to a node, which may be in the past.
     pub(super) fn ready_at(&self, to: BrokerId) -> Instant {
         match self.peers.get(&to).map_or(Expecting::Nothing, |peer| peer.expecting) {
             Expecting::Nothing => Instant::ZERO,
@@ -102,19 +103,19 @@ impl Network {
         }
     }
 
-    /// Whether a node has not answered in time.
+    /// Returns whether the request to a node has timed out.
     pub(super) fn has_timed_out(&self, node: BrokerId, now: Instant) -> bool {
         let expecting = self.peers.get(&node).map(|peer| peer.expecting);
         matches!(expecting, Some(Expecting::Answer { .. })) && self.ready_at(node) <= now
     }
 
-    /// Whether the last request to a node has failed just now.
+    /// Returns whether a node is in backoff after a failed request.
     pub(super) fn is_backing_off(&self, node: BrokerId, now: Instant) -> bool {
         let expecting = self.peers.get(&node).map(|peer| peer.expecting);
         matches!(expecting, Some(Expecting::BackOff { .. })) && self.ready_at(node) > now
     }
 
-    /// When the answer comes too late that is still waited for, if any.
+    /// Returns the earliest timeout among the outstanding requests, if any.
     pub(super) fn waits_until(&self, now: Instant) -> Option<Instant> {
         let waits = |(id, peer): (&BrokerId, &Peer)| {
             matches!(peer.expecting, Expecting::Answer { .. }).then(|| self.ready_at(*id)).filter(|at| *at > now)
@@ -122,19 +123,19 @@ impl Network {
         self.peers.iter().filter_map(waits).min()
     }
 
-    /// Forgets what was asked (`resetAll`): answers that come are not looked at.
+    /// Forgets all outstanding requests (`resetAll`); their responses are ignored.
     pub(super) fn forget_all(&mut self) {
         self.peers.values_mut().for_each(|peer| peer.expecting = Expecting::Nothing);
     }
 
-    /// Forgets what one node was asked.
+    /// Forgets the outstanding request to one node.
     pub(super) fn forget(&mut self, node: BrokerId) {
         if let Some(peer) = self.peers.get_mut(&node) {
             peer.expecting = Expecting::Nothing;
         }
     }
 
-    /// Sends a request as soon as there is a connection. Returns what has failed by now.
+    /// Sends a request as soon as there is a connection. Returns the requests that have failed so far.
     pub(super) fn send(&mut self, ctx: &mut Ctx<'_>, to: BrokerId, request: RaftRequest) -> Vec<Outcome> {
         let Some(address) = self.addresses.get(&to).copied() else { return Vec::new() };
         let mut failed = self.look(ctx);
@@ -142,7 +143,7 @@ impl Network {
         let number = self.last;
         let peer = self.peers.entry(to).or_insert_with(|| Peer::new(to, address, self.limits, self.request_timeout));
         peer.expecting = Expecting::Answer { number, since: ctx.now };
-        // `InterBrokerSendThread.checkDisconnects`: while it waits to connect again, whatever is asked fails.
+        // `InterBrokerSendThread.checkDisconnects`: requests fail during the reconnect backoff.
         if !peer.channel.is_idle() && peer.channel.conn().is_none() {
             failed.push(Outcome { from: to, number, response: None });
             return failed;
@@ -152,7 +153,7 @@ impl Network {
         failed
     }
 
-    /// Whether the thread still waits for this. A failed request is not repeated for a while.
+    /// Returns whether the thread still expects this outcome. A failed request starts the retry backoff.
     pub(super) fn accept(&mut self, now: Instant, outcome: &Outcome) -> bool {
         let Some(peer) = self.peers.get_mut(&outcome.from) else { return false };
         let waits = matches!(peer.expecting, Expecting::Answer { number, .. } if number == outcome.number);
@@ -163,14 +164,14 @@ impl Network {
         waits
     }
 
-    /// Asks a node again only after a pause.
+    /// Starts the retry backoff for a node.
     pub(super) fn back_off(&mut self, now: Instant, node: BrokerId) {
         if let Some(peer) = self.peers.get_mut(&node).filter(|peer| peer.expecting == Expecting::Nothing) {
             peer.expecting = Expecting::BackOff { since: now };
         }
     }
 
-    /// Something happened on a connection to `node`.
+    /// Handles an event on the connection to `node`.
     pub(super) fn on_conn(&mut self, ctx: &mut Ctx<'_>, node: BrokerId, input: ConnInput) -> Vec<Outcome> {
         let Some(peer) = self.peers.get_mut(&node) else { return Vec::new() };
         let event = peer.channel.on_input(ctx, input);
@@ -179,8 +180,8 @@ impl Network {
         outcomes
     }
 
-    /// A timer of the connection to `node` fired. The thread sleeps no longer than until it may connect again; of what has timed out it
-    /// knows nothing yet.
+    /// Handles a timer of the connection to `node`. The thread wakes when a reconnect backoff ends, but notices
+    /// timeouts only when it next wakes.
     pub(super) fn on_timer(&mut self, ctx: &mut Ctx<'_>, node: BrokerId, kind: ChannelTimerKind) -> Vec<Outcome> {
         let asleep = ctx.now.since(self.asleep_since).as_ns();
         let sleep = self.request_timeout.as_ns();
@@ -197,7 +198,7 @@ impl Network {
         outcomes
     }
 
-    /// The thread is awake: it sees what has timed out, and goes to sleep again.
+    /// Wakes the thread, which handles overdue timeouts and goes back to sleep.
     fn look(&mut self, ctx: &mut Ctx<'_>) -> Vec<Outcome> {
         self.asleep_since = ctx.now;
         let mut outcomes = Vec::new();
@@ -277,7 +278,7 @@ mod tests {
     use crate::testing::Harness;
     use crate::world::{CONTROLLER_PORT, In};
 
-    /// Has one thing to say; or listens and never answers.
+    /// Sends one request, or listens and never responds.
     #[derive(Clone, Debug, Hash)]
     struct Node {
         network: Option<Network>,
@@ -317,7 +318,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_has_nothing_to_say_notices_a_silent_one_when_select_returns() {
+    fn an_idle_node_notices_a_silent_one_when_select_returns() {
         let to = Address { process: ProcessId(1), port: CONTROLLER_PORT };
         let addresses = Arc::new([(BrokerId(2), to)].into_iter().collect());
         let setup = (Span::from_secs(10), Span::from_secs(30));
@@ -325,7 +326,7 @@ mod tests {
         let mut harness =
             Harness::new(vec![Node { network, failed: Vec::new() }, Node { network: None, failed: Vec::new() }]);
         harness.run_for(Span::from_secs(20));
-        // The answer is late after more than 2 s, and the thread wakes every 2 s.
+        // The request times out after just over 2 s, and the thread wakes every 2 s.
         let noticed = harness.process(0).failed[0] - Instant::ZERO;
         assert!((Span::from_ms(4_000)..Span::from_ms(4_010)).contains(&noticed), "after {noticed}");
     }

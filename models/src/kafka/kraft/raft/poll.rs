@@ -1,5 +1,5 @@
-//! What each role does when its time has come (`KafkaRaftClient.pollCurrentState`). Each returns when to look again; nothing if it has
-//! changed the role, or has written.
+//! The timed actions of each role (`KafkaRaftClient.pollCurrentState`). Each returns the time to poll again, or `None`
+//! if it changed the role or wrote to disk.
 
 use super::Raft;
 use super::role::Role;
@@ -37,7 +37,7 @@ impl Raft {
     fn poll_leader(&mut self, ctx: &mut Ctx<'_>) -> Option<Instant> {
         let (me, end) = (self.replica(), self.disk.log().end());
         if let Role::Leader(leading) = &mut self.role {
-            // Flushed by now. That alone commits only where there is no other voter.
+            // The log is flushed by now. That alone commits only if there is no other voter.
             let high_watermark = leading.on_end(me, end);
             self.raise_high_watermark(ctx, high_watermark);
         }
@@ -75,12 +75,12 @@ impl Raft {
         }
     }
 
-    /// A candidate, or one that asks first whether it should be.
+    /// Polls a candidate or a prospective candidate.
     fn poll_nominee(&mut self, ctx: &mut Ctx<'_>) -> Option<Instant> {
         let pre_vote = matches!(self.role, Role::Prospective(_));
         let (Role::Candidate(nomination) | Role::Prospective(nomination)) = &self.role else { return None };
         let (deadline, attempt, pause) = (nomination.deadline, nomination.attempt, nomination.pause);
-        // Who is to end goes on with its election: if it is elected, it can hand over.
+        // A stopping node continues its election, because it can hand over if it wins.
         let stays = self.stopping.is_some();
         if let Some(pause) = pause.filter(|_| !stays) {
             if pause > ctx.now {
@@ -131,7 +131,7 @@ impl Raft {
             return None;
         }
         if has_expired && self.spec.defects.has(Defect::LeaderFoundInVain) {
-            // Only an answer of the leader ends this, and whoever is asked may be none.
+            // Only a response from the leader ends this state, and the leader may not be a bootstrap server.
             return Some(self.fetch_from_any(ctx));
         }
         if !voter && let Some(until) = self.ask_to_join(ctx, leader) {
@@ -145,7 +145,8 @@ impl Raft {
         Some(if has_expired { next } else { next.min(deadline) })
     }
 
-    /// Whether it is time for a controller without a vote to ask for one: then until when its leader is busy with that.
+    /// Sends a non-voting controller's auto-join request if it is due. Returns the time until which the leader's
+    /// connection is busy with it.
     fn ask_to_join(&mut self, ctx: &mut Ctx<'_>, leader: BrokerId) -> Option<Instant> {
         let change = self.way_to_join()?;
         let is_free = self.network.ready_at(leader) <= ctx.now;
@@ -194,7 +195,7 @@ impl Raft {
         Some(next.min(deadline))
     }
 
-    /// Asks a node for what follows, or its leader for the snapshot that this has told of (`maybeSendFetchOrFetchSnapshot`).
+    /// Fetches records from a node, or from the leader the snapshot it announced (`maybeSendFetchOrFetchSnapshot`).
     fn fetch_from(&mut self, ctx: &mut Ctx<'_>, node: BrokerId) -> Instant {
         let (replica, epoch) = (self.replica(), self.disk.election.epoch);
         if let Role::Follower { leader, snapshot: Some(snapshot), .. } = self.role
@@ -213,7 +214,7 @@ impl Raft {
         self.request(ctx, node, fetch)
     }
 
-    /// From the leader, unless it does not answer (`maybeSendFetchToBestNode`).
+    /// Fetches from the leader, unless it is unresponsive (`maybeSendFetchToBestNode`).
     fn fetch_from_best(&mut self, ctx: &mut Ctx<'_>, leader: BrokerId) -> Instant {
         if self.network.has_timed_out(leader, ctx.now) {
             self.network.forget(leader);
@@ -227,7 +228,8 @@ impl Raft {
         }
     }
 
-    /// From a controller that can be asked, be it only to hear who leads (`maybeSendFetchToAnyBootstrap`). One at a time.
+    /// Fetches from one available bootstrap server at a time, if only to discover the leader
+    /// (`maybeSendFetchToAnyBootstrap`).
     fn fetch_from_any(&mut self, ctx: &mut Ctx<'_>) -> Instant {
         if let Some(until) = self.network.waits_until(ctx.now) {
             return until;

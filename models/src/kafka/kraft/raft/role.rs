@@ -1,4 +1,4 @@
-//! The roles of a node of the quorum, with what each of them waits for.
+//! The roles of a quorum node and their deadlines.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};
@@ -8,27 +8,27 @@ use crate::id::BrokerId;
 use crate::kafka::protocol::EpochEnd;
 use crate::time::Instant;
 
-/// `EpochState`. The epoch, the vote and the known leader stand in [`super::disk::Election`].
+/// `EpochState`. The epoch, the vote and the known leader are in [`super::disk::Election`].
 #[derive(Clone, Debug, Hash)]
 pub(super) enum Role {
-    /// Knows of no leader, or knows its id alone and cannot ask it for anything.
+    /// Knows no leader, or knows its id but not its endpoint.
     Unattached {
-        /// When it stands for election.
+        /// The election timeout.
         deadline: Instant,
     },
     /// Fetches from a leader.
     Follower {
         leader: BrokerId,
-        /// When the leader has been silent for too long.
+        /// The fetch timeout.
         deadline: Instant,
         /// Whether the leader has ever answered in this epoch.
         has_fetched: bool,
-        /// The snapshot that the leader has told it to take.
+        /// The snapshot that the leader told it to fetch.
         snapshot: Option<EpochEnd>,
-        /// When a controller without a vote may ask for one.
+        /// Earliest time at which a non-voting controller may ask to join.
         joins_at: Instant,
     },
-    /// Asks whether the others would vote for it.
+    /// Runs a pre-vote.
     Prospective(Nomination),
     /// Asks for votes.
     Candidate(Nomination),
@@ -36,27 +36,27 @@ pub(super) enum Role {
     Leader(Box<Leading>),
     /// Led in this epoch, and will not again.
     Resigned {
-        /// Who has not been told.
+        /// Voters that have not acknowledged the resignation.
         untold: BTreeSet<BrokerId>,
         successors: Vec<BrokerId>,
         deadline: Instant,
     },
 }
 
-/// An election with oneself as the candidate.
+/// An election or pre-vote in which this node is the candidate.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Nomination {
-    /// What each voter has said, oneself included.
+    /// Each voter's response, including this node's own vote.
     votes: BTreeMap<BrokerId, bool>,
-    /// Half of the voters, rounded down: more than that decides.
+    /// Half the number of voters, rounded down; a majority is more than this.
     half: usize,
-    /// When it is given up.
+    /// The election timeout.
     pub(super) deadline: Instant,
-    /// Which attempt it is, from 1.
+    /// The attempt number, from 1.
     pub(super) attempt: u32,
-    /// When to try again, after it has been lost.
+    /// End of the backoff after a lost election.
     pub(super) pause: Option<Instant>,
-    /// Whether the leader of the epoch can be followed, should nobody want another one.
+    /// Whether the node can go back to following the epoch's leader if the pre-vote fails.
     pub(super) way_back: WayBack,
 }
 
@@ -64,12 +64,12 @@ pub(super) struct Nomination {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum WayBack {
     Open,
-    /// It is known by its id alone (`leaderEndpoints` is empty).
+    /// Only the leader's id is known (`leaderEndpoints` is empty).
     Unknown,
 }
 
 impl Hash for WayBack {
-    /// The usual case leaves the fingerprints that it left before there was another one.
+    /// Hashes nothing in the usual case, which keeps fingerprints from before this field existed.
     fn hash<H: Hasher>(&self, state: &mut H) {
         if *self == Self::Unknown {
             state.write_u8(1);
@@ -95,7 +95,7 @@ impl Nomination {
         self.votes.values().filter(|granted| **granted).count() > self.half
     }
 
-    /// Whether too many have refused.
+    /// Returns whether too many voters have rejected it.
     pub(super) fn is_lost(&self, voters: usize) -> bool {
         let refused = self.votes.values().filter(|granted| !**granted).count();
         voters - refused <= self.half

@@ -1,4 +1,4 @@
-//! Snapshots: when they are written and deleted, and how one gets from the leader to a node that needs it.
+//! Writing and deleting snapshots, and transferring them from the leader to a node that needs one.
 
 use std::sync::Arc;
 
@@ -14,22 +14,23 @@ use crate::time::{Instant, Span};
 use crate::world::Ctx;
 
 impl Raft {
-    /// Up to where everything is committed, as far as this node knows.
+    /// Returns the high watermark known to this node.
     pub fn high_watermark(&self) -> u64 {
         self.high_watermark.unwrap_or(0)
     }
 
-    /// The offset of the first record that others can read here; a snapshot stands for those below.
+    /// Returns the log start offset; a snapshot covers the records below it.
     pub fn log_start(&self) -> u64 {
         self.disk.log().start()
     }
 
-    /// The state machine has come to `image` by all records below `end`: that is to be kept (`createSnapshot`).
+    /// Writes `image`, the state produced by all records below `end`, as a snapshot (`createSnapshot`).
     pub fn write_snapshot(&mut self, ctx: &mut Ctx<'_>, end: u64, image: &Image) {
         self.disk.write_snapshot(ctx, end, image);
     }
 
-    /// Looks once a minute for what is not to be kept (`RaftMetadataLogCleanerManager`). Returns when to look again, if that may be of any use.
+    /// Applies snapshot retention once a minute (`RaftMetadataLogCleanerManager`). Returns the time of the next run, or
+    /// `Instant::MAX` if there is nothing to delete.
     pub(super) fn clean_log(&mut self, ctx: &mut Ctx<'_>) -> Instant {
         if self.cleans_at <= ctx.now {
             self.cleans_at = ctx.now + CLEANING_INTERVAL;
@@ -38,7 +39,7 @@ impl Raft {
         if self.disk.log().has_older_snapshots() { self.cleans_at } else { Instant::MAX }
     }
 
-    /// `handleFetchSnapshotRequest`. A snapshot of more than 8 MiB is asked for in pieces; here it comes as a whole.
+    /// `handleFetchSnapshotRequest`. Kafka transfers snapshots over 8 MiB in chunks; the model sends them whole.
     pub(super) fn answer_snapshot(&mut self, now: Instant, replica: Replica, epoch: i32, id: EpochEnd) -> RaftResponse {
         let error = self.leaders_error(epoch);
         if error != ErrorCode::None {
@@ -53,7 +54,7 @@ impl Raft {
         self.response(ErrorCode::None, RaftAnswer::Snapshot(snapshot))
     }
 
-    /// The leader has a snapshot for this node, and no records.
+    /// Handles a fetch response that announces a snapshot instead of records.
     pub(super) fn on_behind(&mut self, ctx: &mut Ctx<'_>, id: EpochEnd) {
         if let Role::Follower { snapshot, .. } = &mut self.role {
             *snapshot = Some(id);
@@ -61,7 +62,7 @@ impl Raft {
         self.heard_leader(ctx);
     }
 
-    /// `handleFetchSnapshotResponse`. If the leader has deleted it meanwhile, it knows of a newer one.
+    /// `handleFetchSnapshotResponse`. If the leader has deleted the snapshot meanwhile, it has a newer one.
     pub(super) fn on_snapshot(&mut self, ctx: &mut Ctx<'_>, answer: Option<Arc<Snapshot>>) {
         let Role::Follower { snapshot: awaited, .. } = &mut self.role else { return };
         let awaited = awaited.take();
@@ -73,7 +74,8 @@ impl Raft {
         }
     }
 
-    /// The log, which ended at `from`, begins with a snapshot of the leader's now. All of that is committed.
+    /// Handles the replacement of the log, which ended at `from`, by a snapshot from the leader. The snapshot is
+    /// committed.
     pub(super) fn on_snapshot_stored(&mut self, ctx: &mut Ctx<'_>, from: u64) {
         let Some(snapshot) = self.disk.log().latest_snapshot() else { return };
         let (EpochEnd { epoch, end_offset: end }, digest) = (snapshot.id, snapshot.digest);
@@ -81,7 +83,8 @@ impl Raft {
         self.raise_high_watermark(ctx, Some(end));
     }
 
-    /// A state machine that knows nothing yet, or less than the log can tell, begins with the latest snapshot (`updateListenersProgress`).
+    /// Delivers the latest snapshot to a state machine that is empty or behind the log start offset
+    /// (`updateListenersProgress`).
     pub(super) fn deliver_snapshot(&mut self) {
         if self.delivered == 0 || self.delivered < self.disk.log().start() {
             let Some(snapshot) = self.disk.log().latest_snapshot() else { return };

@@ -1,5 +1,5 @@
-//! The upgrade from kraft.version 0 to 1, once and for good (`LeaderState.maybeAppendUpgradedKRaftVersion`): from then on the log tells who votes,
-//! and with which disk.
+//! The irreversible upgrade from kraft.version 0 to 1 (`LeaderState.maybeAppendUpgradedKRaftVersion`), after which the
+//! log defines the voters and their directory ids.
 
 use super::Raft;
 use super::role::Role;
@@ -9,15 +9,15 @@ use crate::time::Instant;
 use crate::world::Ctx;
 
 impl Raft {
-    /// An operator asks for it (`kafka-features.sh upgrade --feature kraft.version=1`). Only the leader can do it; see
-    /// [`Raft::voter_change_end`].
+    /// Submits an operator's upgrade (`kafka-features.sh upgrade --feature kraft.version=1`). Only the leader can
+    /// perform it; see [`Raft::voter_change_end`].
     pub fn upgrade_version(&mut self, ctx: &mut Ctx<'_>) {
         self.change_end = None;
         self.inbox.push_back(super::Inbound::Upgrade);
         self.run(ctx);
     }
 
-    /// Whether voters can be added and removed (kraft.version 1).
+    /// Returns whether voters can be added and removed (kraft.version 1).
     pub(super) fn changes_voters(&self) -> bool {
         self.spec.initial.is_some() || self.disk.log().voters().is_some()
     }
@@ -32,7 +32,7 @@ impl Raft {
         }
     }
 
-    /// What the operator is told if nothing has to be written.
+    /// Returns the outcome if no record needs to be written.
     fn answer_at_once(&self, now: Instant) -> Option<VoterChangeEnd> {
         let Role::Leader(leading) = &self.role else { return Some(VoterChangeEnd::LeaderGone) };
         let rules = self.spec.rules;
@@ -46,13 +46,14 @@ impl Raft {
         } else if !rules.upgrades_version {
             Some(VoterChangeEnd::Ineffective)
         } else {
-            // A voter tells each new leader what it can do, and which disk it has, when it has followed it for a while (`UpdateRaftVoter`).
+            // A voter sends its supported versions and directory id to each new leader after following it for a while
+            // (`UpdateRaftVoter`).
             let known = |voter| leading.has_followed(voter, now, self.spec.config.fetch_timeout());
             (!self.others().into_iter().all(known)).then_some(VoterChangeEnd::NotAllSupport)
         }
     }
 
-    /// The high watermark of the leader has risen.
+    /// Completes the pending upgrade if the leader's high watermark has passed its record.
     pub(super) fn complete_upgrade(&mut self, ctx: &mut Ctx<'_>) {
         if let Role::Leader(leading) = &self.role
             && leading.upgrade.is_some()
@@ -62,7 +63,7 @@ impl Raft {
         }
     }
 
-    /// The upgrade under way, if any, is over for whoever asked for it.
+    /// Ends the pending upgrade, if any, and reports the outcome.
     pub(super) fn end_upgrade(&mut self, ctx: &mut Ctx<'_>, end: VoterChangeEnd) {
         if let Role::Leader(leading) = &mut self.role
             && leading.upgrade.take().is_some()

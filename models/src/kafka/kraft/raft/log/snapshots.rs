@@ -1,4 +1,4 @@
-//! Snapshots beside a log, which may begin where one of them ends.
+//! The snapshots of a log, which may start at the end of one of them.
 
 use std::sync::Arc;
 
@@ -10,23 +10,23 @@ use crate::kafka::protocol::EpochEnd;
 use crate::time::Instant;
 
 impl Log {
-    /// The empty log of a disk that was formatted with the first voters.
+    /// Returns the empty log of a disk formatted with the initial voters.
     pub(in crate::kafka::kraft::raft) fn formatted() -> Self {
         Self { snapshots: vec![Arc::new(Snapshot::of_format())], ..Self::default() }
     }
 
-    /// The newest snapshot of any records.
+    /// Returns the newest non-empty snapshot.
     pub(in crate::kafka::kraft::raft) fn latest_snapshot(&self) -> Option<&Arc<Snapshot>> {
         self.snapshots.last().filter(|snapshot| snapshot.id.end_offset > 0)
     }
 
-    /// The snapshot of that name.
+    /// Returns the snapshot with the given id.
     pub(in crate::kafka::kraft::raft) fn snapshot(&self, id: EpochEnd) -> Option<&Arc<Snapshot>> {
         self.snapshots.iter().find(|snapshot| snapshot.id == id)
     }
 
-    /// What a reader is to take first that ends at `offset`, in epoch `epoch` (`tryCompleteFetchRequest`, `validateOffsetAndEpoch`). One
-    /// without any records is always better off with a snapshot.
+    /// Returns the snapshot that a fetcher at `offset` in `epoch` must load first, if any (`tryCompleteFetchRequest`,
+    /// `validateOffsetAndEpoch`). A fetcher with an empty log is always sent a snapshot if there is one.
     pub(in crate::kafka::kraft::raft) fn snapshot_for(&self, offset: u64, epoch: i32) -> Option<&Arc<Snapshot>> {
         let earliest = self.snapshots.first()?.id.epoch;
         let is_behind = offset == 0 || offset < self.start || epoch < earliest;
@@ -34,7 +34,8 @@ impl Log {
         self.latest_snapshot().filter(|_| is_behind || parts_at_start)
     }
 
-    /// A snapshot of all below `end`, which has come to `image`; none if the log does not reach down there any more, or if there is one.
+    /// Builds a snapshot of `image`, the state below `end`. Returns `None` if `end` is outside the log or the snapshot
+    /// already exists.
     pub(in crate::kafka::kraft::raft) fn snapshot_of(&self, end: u64, image: &Image, now: Instant) -> Option<Snapshot> {
         let last = end.checked_sub(1).filter(|last| *last >= self.start && end <= self.end)?;
         let entry = self.entry(self.index_of(last));
@@ -46,19 +47,19 @@ impl Log {
         Some(Snapshot { id, image: image.clone(), voters, digest: entry.digest, at: now })
     }
 
-    /// A snapshot of its own is on the disk.
+    /// Adds a locally written snapshot.
     pub(in crate::kafka::kraft::raft) fn add_snapshot(&mut self, snapshot: Snapshot) {
         self.snapshots.push(Arc::new(snapshot));
     }
 
-    /// Whether [`Log::clean`] may find something.
+    /// Returns whether [`Log::clean`] may have a snapshot to delete.
     pub(in crate::kafka::kraft::raft) fn has_older_snapshots(&self) -> bool {
         self.snapshots.len() > 1
     }
 
-    /// `maybeClean`: while there is a newer one, the oldest snapshot goes if it is too old, or if all together is too much; the log then begins
-    /// where the next one ends. Its files are deleted as a whole, after a gigabyte or a week: what lies below goes on taking its place on the
-    /// disk. Returns the bytes of the snapshots that have gone.
+    /// `maybeClean`: deletes the oldest snapshot while a newer one exists and the age or size limit is exceeded. The
+    /// log then starts at the end of the next snapshot. Log segments are only deleted whole, after a gigabyte or a
+    /// week, so the records below the start still use disk space. Returns the bytes of the deleted snapshots.
     pub(in crate::kafka::kraft::raft) fn clean(&mut self, config: &QuorumConfig, now: Instant) -> u64 {
         let size = |snapshot: &Arc<Snapshot>| u64::from(snapshot.size());
         let mut kept: u64 = self.snapshots.iter().map(size).sum();
@@ -77,7 +78,7 @@ impl Log {
         freed
     }
 
-    /// `truncateFullyAndStartAt`: the snapshot takes the place of all that is there. Returns the bytes that have gone.
+    /// `truncateFullyAndStartAt`: replaces the log and all snapshots with `snapshot`. Returns the bytes freed.
     pub(in crate::kafka::kraft::raft) fn begin_with(&mut self, snapshot: Arc<Snapshot>) -> u64 {
         let old = self.snapshots.iter().map(|old| u64::from(old.size())).sum::<u64>() + self.bytes;
         let EpochEnd { epoch, end_offset } = snapshot.id;
@@ -86,7 +87,7 @@ impl Log {
             end: end_offset,
             synced: end_offset,
             base: snapshot.digest,
-            // Where that epoch begins is not known, and nobody is told.
+            // The epoch's real start offset is unknown, and is never reported.
             epochs: vec![EpochStart { epoch, start: 0 }],
             voters: snapshot.voters.clone().into_iter().collect(),
             snapshots: vec![snapshot],
@@ -96,7 +97,7 @@ impl Log {
         old
     }
 
-    /// The node starts: where the log ends before the newest snapshot does, it begins with that (`truncateToLatestSnapshot`).
+    /// On startup, restarts the log from the newest snapshot if the log ends before it (`truncateToLatestSnapshot`).
     pub(super) fn recover(&mut self) {
         if let Some(latest) = self.latest_snapshot().filter(|latest| latest.id.end_offset > self.end).cloned() {
             self.begin_with(latest);
