@@ -1,4 +1,4 @@
-//! Settings that are valid, and that an operator may want to change before a partition comes.
+//! Warnings about settings that are valid but ineffective, or risky during a network partition.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -12,9 +12,9 @@ use crate::units::show_span;
 
 /// The default of `zookeeper.session.timeout.ms` since Kafka 2.5 (KIP-537).
 const SESSION_MS: u32 = 18_000;
-/// `tickTime` of ZooKeeper's sample file; without a line it is 3000.
+/// `tickTime` in ZooKeeper's sample configuration; the built-in default is 3000.
 const TICK_MS: u32 = 2_000;
-/// A follower that is a tick late is given up at a lower `syncLimit`.
+/// Lowest `syncLimit` to recommend. Below it, the leader drops a follower that is one tick late.
 const LEAST_SYNC_LIMIT: u32 = 2;
 
 /// Returns a warning for each setting of the cluster that does less in its Kafka release than it seems to.
@@ -52,23 +52,23 @@ pub fn ineffective_settings(scenario: &Scenario) -> Vec<String> {
     warnings
 }
 
-/// A cut between sites that leaves neither side with a quorum can end the sessions of brokers.
+/// Warning that a partition between sites can expire brokers' ZooKeeper sessions even though neither side has a quorum.
 ///
-/// The leader of the ensemble notices only after `syncLimit` ticks and up to one more that it has lost its quorum (`Leader.lead`), and
-/// closes sessions that expire before then (`SessionTrackerImpl.run` asks for no quorum). Its side wins the election after the heal,
-/// since its log is longer, and commits what it had proposed.
+/// The ensemble leader takes `syncLimit` ticks, plus up to one more, to notice that it has lost its quorum
+/// (`Leader.lead`). Until then it closes expired sessions (`SessionTrackerImpl.run` does not check for a quorum). When
+/// the partition heals, its side wins the election because its log is longer, and commits those proposals.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SessionsAtRisk {
     sync_limit: u32,
     tick_time: u32,
-    /// The shortest session of a broker, as the ensemble grants it.
+    /// Shortest negotiated session timeout of any broker.
     session: Span,
-    /// The setting that prevents it, as a line of its file, and the file.
+    /// Property line that removes the risk, and the file it belongs in.
     remedy: Option<(String, &'static str)>,
 }
 
 impl SessionsAtRisk {
-    /// Whether the scenario's cluster is at risk.
+    /// Returns the warning if the scenario's cluster is at risk.
     pub fn of(scenario: &Scenario) -> Option<Self> {
         if !splits_in_halves(scenario) || !outlives(scenario) {
             return None;
@@ -82,7 +82,7 @@ impl SessionsAtRisk {
         })
     }
 
-    /// How long a leader without a quorum may stay in office.
+    /// Returns the maximum time a leader keeps leading after losing its quorum.
     fn in_office(&self) -> Span {
         in_office(self.sync_limit, self.tick_time)
     }
@@ -91,12 +91,13 @@ impl SessionsAtRisk {
 impl fmt::Display for SessionsAtRisk {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (session, in_office) = (show_span(self.session), show_span(self.in_office()));
-        let verb = if self.in_office() < self.session { "may end" } else { "ends" };
+        let verb = if self.in_office() < self.session { "may expire" } else { "expires" };
         write!(
             f,
-            "a cut between the sites {verb} brokers' ZooKeeper sessions, although neither side has a quorum: a cut-off leader stays in \
-             office for up to (`syncLimit` {} + 1) x `tickTime` {} ms = {in_office}, and a session lasts {session}. Partition leaders \
-             and the controller move then, and two controllers can be active at once.",
+            "a network partition between the sites {verb} brokers' ZooKeeper sessions even though neither side has a \
+             quorum: an isolated leader keeps leading for up to (`syncLimit` {} + 1) x `tickTime` {} ms = {in_office}, \
+             and the session timeout is {session}. Partition leaders and the controller then move, and two controllers \
+             can be active at once.",
             self.sync_limit, self.tick_time
         )?;
         match &self.remedy {
@@ -106,7 +107,7 @@ impl fmt::Display for SessionsAtRisk {
     }
 }
 
-/// Whether one site holds exactly half of the servers, so that a cut around it leaves no quorum anywhere.
+/// Returns whether one site has exactly half of the servers, so that isolating it leaves neither side a quorum.
 fn splits_in_halves(scenario: &Scenario) -> bool {
     let servers = &scenario.cluster.zookeeper.servers;
     let site = |server: &ZooKeeperServer| scenario.topology.hosts[usize::from(server.host.0)].site;
@@ -124,15 +125,16 @@ fn shortest_session(scenario: &Scenario) -> Option<Span> {
     brokers.map(|broker| config.negotiate(broker.config.zookeeper_session_timeout())).min()
 }
 
-/// Whether a leader without a quorum can see a session expire. An idle client pings once in a third of its session, so that two thirds
-/// may be left when the cut begins.
+/// Returns whether a session can expire while a leader without a quorum is still leading. An idle client pings every
+/// third of its session timeout, so only two thirds may remain when the partition starts.
 fn outlives(scenario: &Scenario) -> bool {
     let config = &scenario.cluster.zookeeper.config;
     let left = shortest_session(scenario).map(|session| session.scaled(2, 3));
     left.is_some_and(|left| in_office(config.sync_limit, config.tick_time) > left)
 }
 
-/// The first single setting that prevents it: back to a usual value where one is unusual, else what is still long enough.
+/// Returns the first single setting that removes the risk. Usual values are tried first, then a lower `syncLimit`, then
+/// a longer session timeout.
 fn remedy(scenario: &Scenario) -> Option<(String, &'static str)> {
     let config = &scenario.cluster.zookeeper.config;
     let enough = u32::try_from(in_office(config.sync_limit, config.tick_time).scaled(3, 2).as_ms()).ok();
@@ -163,7 +165,7 @@ mod tests {
     use super::*;
     use crate::library;
 
-    /// The warning for the article's cluster with these settings.
+    /// Returns the warning for `wan-cut-zero-controllers` with these settings.
     fn advice(tick_time: u32, sync_limit: u32, session_ms: u32) -> Option<String> {
         let mut scenario = library::find("wan-cut-zero-controllers").unwrap().scenario().unwrap();
         let config = &mut scenario.cluster.zookeeper.config;
@@ -175,23 +177,26 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_that_outlives_sessions_is_warned_of_with_the_setting_that_prevents_it() {
+    fn session_expiry_warning_names_the_setting_that_prevents_it() {
         assert_eq!(advice(2_000, 5, 18_000), None);
         for (settings, verb, remedy) in [
-            ((3_000, 5, 18_000), "ends", "`tickTime=2000` in zoo.cfg prevents it."),
-            ((2_000, 10, 18_000), "ends", "`syncLimit=5` in zoo.cfg prevents it."),
-            ((2_000, 7, 18_000), "may end", "`syncLimit=5` in zoo.cfg prevents it."),
-            ((2_000, 5, 6_000), "ends", "`zookeeper.session.timeout.ms=18000` in server.properties prevents it."),
-            ((10_000, 2, 30_000), "ends", "`tickTime=2000` in zoo.cfg prevents it."),
+            ((3_000, 5, 18_000), "expires", "`tickTime=2000` in zoo.cfg prevents it."),
+            ((2_000, 10, 18_000), "expires", "`syncLimit=5` in zoo.cfg prevents it."),
+            ((2_000, 7, 18_000), "may expire", "`syncLimit=5` in zoo.cfg prevents it."),
+            ((2_000, 5, 6_000), "expires", "`zookeeper.session.timeout.ms=18000` in server.properties prevents it."),
+            ((10_000, 2, 30_000), "expires", "`tickTime=2000` in zoo.cfg prevents it."),
         ] {
             let text = advice(settings.0, settings.1, settings.2).expect("a warning");
-            assert!(text.starts_with(&format!("a cut between the sites {verb} brokers'")), "{settings:?}: {text}");
+            assert!(
+                text.starts_with(&format!("a network partition between the sites {verb} brokers'")),
+                "{settings:?}: {text}"
+            );
             assert!(text.ends_with(remedy), "{settings:?}: {text}");
         }
     }
 
     #[test]
-    fn where_one_side_keeps_a_quorum_there_is_nothing_to_warn_of() {
+    fn there_is_no_warning_if_one_side_keeps_a_quorum() {
         let mut scenario = library::find("three-zookeepers-2-1").unwrap().scenario().unwrap();
         scenario.cluster.zookeeper.config.tick_time = 3_000;
         assert_eq!(SessionsAtRisk::of(&scenario), None);

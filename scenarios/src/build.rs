@@ -1,4 +1,4 @@
-//! Scenarios built in Rust: one of the library or a file, and what is to happen to it.
+//! Builder API for adding faults to a library or file scenario from Rust.
 //!
 //! ```
 //! use scenarios::Scenario;
@@ -23,16 +23,16 @@ pub use crate::schedule::FOREVER;
 use crate::units::{show_duration, show_span};
 use crate::yaml::{self, ScenarioError, scalar};
 
-/// Why a scenario could not be built.
+/// An error from building a scenario.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum BuildError {
-    /// The library has none of that name. The message names the nearest one.
+    /// The library has no scenario with this name. The message suggests the closest match.
     #[error("{0}")]
     Unknown(String),
-    /// Everything that is wrong with it, in the order of the lines.
+    /// All errors in the scenario, in line order.
     #[error("{}", lines(.0, ToString::to_string))]
     Invalid(Vec<ScenarioError>),
-    /// Everything that is wrong with a fault. Lines and columns mean nothing here.
+    /// All errors in a fault. Their line and column numbers are meaningless.
     #[error("{}", lines(.0, |error| format!("{}: {}", error.field, error.message)))]
     Fault(Vec<ScenarioError>),
 }
@@ -47,7 +47,7 @@ impl From<Vec<ScenarioError>> for BuildError {
     }
 }
 
-/// What goes wrong, in the words of scenario files; `docs/scenarios.md` has the table.
+/// A fault specification, using the keys of scenario files. See the fault table in `docs/scenarios.md`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct What {
     kind: String,
@@ -55,7 +55,7 @@ pub struct What {
 }
 
 impl What {
-    /// A field of the fault, such as `("mode", "reset")`. The value is written as in a scenario file: `[a, b]` is a list.
+    /// Sets a field, such as `("mode", "reset")`. The value uses scenario file syntax: `[a, b]` is a list.
     #[must_use]
     pub fn with(mut self, name: &str, value: impl fmt::Display) -> Self {
         self.fields.push((name.to_owned(), value.to_string()));
@@ -63,56 +63,57 @@ impl What {
     }
 }
 
-/// A fault of any kind, by its word: `fault("delay").with("between", "[london, frankfurt]").with("delay", "200ms")`.
+/// Creates a fault of any kind by name: `fault("delay").with("between", "[london, frankfurt]").with("delay", "200ms")`.
 pub fn fault(kind: &str) -> What {
     What { kind: kind.to_owned(), fields: Vec::new() }
 }
 
-/// All packets between two places are lost, and nobody is told. A place is a site or a host.
+/// Silently drops all packets between two sites or hosts.
 pub fn cut(one: &str, other: &str) -> What {
     fault("cut").with("between", format_args!("[{}, {}]", scalar(one), scalar(other)))
 }
 
-/// `kill -9`, and started again when the fault ends. A process is `broker1`, `zk3`, or a role: `controller`, `leader-of topic-0-0`.
+/// Kills a process with SIGKILL and restarts it when the fault ends. `process` is a name (`broker1`, `zk3`) or a role
+/// (`controller`, `leader-of topic-0-0`).
 pub fn kill(process: &str) -> What {
     fault("kill").with("process", scalar(process))
 }
 
-/// SIGSTOP, as a long garbage collection or a migrating virtual machine does it.
+/// Pauses a process, like SIGSTOP, a long GC pause or a VM migration.
 pub fn pause(process: &str) -> What {
     fault("pause").with("process", scalar(process))
 }
 
-/// A host loses power, and with it what was not fsynced.
+/// Cuts power to a host, which loses data that was not fsynced.
 pub fn power_loss(host: &str) -> What {
     fault("host-crash").with("host", scalar(host))
 }
 
-/// So many seconds after the end of the start-up. For other units there is [`Span`].
+/// Returns a start time, in seconds after the warm-up. Use [`Span`] for other units.
 pub fn at(seconds: u64) -> Span {
     Span::from_secs(seconds)
 }
 
-/// For so many seconds.
+/// Returns a duration in seconds.
 pub fn lasting(seconds: u64) -> Span {
     Span::from_secs(seconds)
 }
 
 impl Scenario {
-    /// A scenario of the library; `sim scenarios list` prints them.
+    /// Loads a library scenario; `sim scenarios list` lists them.
     ///
     /// # Errors
-    /// There is none of that name.
+    /// Fails if no scenario has this name.
     pub fn library(name: &str) -> Result<Self, BuildError> {
         let entry = crate::library::find(name).map_err(BuildError::Unknown)?;
         Ok(entry.scenario()?)
     }
 
-    /// The scenario with one more fault, `at` so long after the end of the start-up. What the seed would draw besides falls away: from
-    /// now on only that happens which is said here. A fault `lasting` [`FOREVER`] is permanent.
+    /// Adds a fault that starts `at` after the warm-up, and disables randomly generated faults. A fault `lasting`
+    /// [`FOREVER`] is permanent.
     ///
     /// # Errors
-    /// Nothing is called so, or the kind of fault needs other fields.
+    /// Fails if a name is unknown or the fields do not fit the fault kind.
     pub fn fault(mut self, at: Span, lasting: Span, what: What) -> Result<Self, BuildError> {
         self.chaos = None;
         self.phases.faults = self.phases.faults.max(if lasting == FOREVER { at } else { at + lasting });
@@ -134,7 +135,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_fault_in_rust_is_that_of_a_file() {
+    fn a_built_fault_equals_the_same_fault_in_a_file() {
         let built = Scenario::library("wan-cut-one-controller").unwrap();
         let wanted = built.faults.last().unwrap().clone();
         let mut bare = built;
@@ -145,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_told_with_what_would_be_valid() {
+    fn errors_suggest_valid_values() {
         let base = || Scenario::library("stretch-cluster").unwrap();
         let error = |what: What| base().fault(at(400), lasting(5), what).unwrap_err().to_string();
         assert!(error(cut("lodnon", "frankfurt")).contains("did you mean `london`?"));

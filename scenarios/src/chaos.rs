@@ -1,9 +1,10 @@
-//! Schedules drawn from a seed.
+//! Random fault schedules, generated from a seed.
 //!
-//! Each fault has a stream of its own, so that leaving one out leaves the others as they are. The first fault is the
-//! anchor: half of the others begin while it lasts, or just after, since what breaks clusters is the second fault. A profile
-//! may put all of them into a short [stretch](ChaosProfile::stretch) of time and on few [victims](ChaosProfile::victims):
-//! what takes three faults of the same broker within seconds, independent faults reach once in a million.
+//! Each fault has its own RNG stream, so removing one does not change the others. The first fault is the anchor: half
+//! of the others start during it or shortly after, because it is usually the second fault that breaks a cluster. A
+//! profile can concentrate all faults in a short [window](ChaosProfile::stretch) and on a few
+//! [victims](ChaosProfile::victims). Independent faults would hit the same broker three times within seconds only about
+//! once in a million runs.
 
 mod aim;
 mod draw;
@@ -22,26 +23,26 @@ use crate::scenario::Scenario;
 use crate::schedule::Planned;
 use crate::units::Share;
 
-/// What a seed draws faults from. Ranges include both ends.
+/// Parameters for generating random faults. Ranges are inclusive.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChaosProfile {
-    /// How many faults.
+    /// Number of faults.
     pub faults: (u32, u32),
-    /// How long each lasts, log-uniform.
+    /// Duration of each fault, log-uniform.
     pub lengths: (Span, Span),
-    /// How much is lost.
+    /// Packet loss rate.
     pub loss: (Share, Share),
-    /// How much delay is added, log-uniform.
+    /// Added network delay, log-uniform.
     pub delay: (Span, Span),
-    /// How much a slow disk adds to each completion, log-uniform.
+    /// Latency that a slow disk adds to each operation, log-uniform.
     pub disk_latency: (Span, Span),
-    /// How long a stretch of the fault phase all faults of a schedule begin in, log-uniform; where it lies is drawn too.
-    /// `None` is the whole phase.
+    /// Length of the window in which all faults start, log-uniform. Its position in the fault phase is also random.
+    /// `None` means the whole phase.
     pub stretch: Option<(Span, Span)>,
-    /// How many processes the faults of a schedule hit, as far as they hit one; each is drawn by id or by role. `None` draws
-    /// a process for each fault anew.
+    /// Number of processes that process faults target, each chosen by id or by role. `None` picks a new process for
+    /// each fault.
     pub victims: Option<(u32, u32)>,
-    /// How often each kind is drawn.
+    /// Relative frequency of each fault kind.
     pub weights: Weights,
 }
 
@@ -64,25 +65,26 @@ impl Default for ChaosProfile {
     }
 }
 
-/// The stream that draws how many faults there are; faults take the streams from 1 on.
+/// RNG stream for the number of faults. The faults themselves use streams from 1.
 const COUNT_STREAM: u64 = 0;
-/// Whose fault it is, where there are several clusters, has a stream for each fault.
+/// Base of the per-fault RNG streams that pick the target cluster when there are several.
 const CLUSTER_STREAMS: u64 = 2 << 32;
-/// How long after the end of the anchor a fault still counts as "just after": recovery is under way then.
+/// Time after the anchor ends in which a fault still counts as following it, since recovery is in progress.
 const AFTERMATH: Span = Span::from_secs(20);
-/// How soon after the anchor's beginning or end a fault of a stretch begins: from within a round trip to after a session.
+/// Delay of a windowed fault after the anchor's start or end: from less than a round trip to more than a session
+/// timeout.
 const CLOSE: (Span, Span) = (Span::from_ms(5), Span::from_secs(30));
 
 impl ChaosProfile {
-    /// Draws the faults of `seed`. Fault `n` depends on `seed`, `n` and the time of fault 1 only.
+    /// Generates the faults for `seed`. Fault `n` depends only on `seed`, `n` and the timing of fault 1.
     pub fn draw(&self, scenario: &Scenario, seed: u64) -> Vec<Planned> {
         let count =
             Random::new(seed, Purpose::Schedule, COUNT_STREAM).within(self.faults.0.into(), self.faults.1.into());
         (1..=count).flat_map(|number| self.fault(scenario, seed, number)).collect()
     }
 
-    /// Fault `number` of `seed`, from 1. Where several machines fail together, it is a fault of each.
-    /// Where there are several clusters, it is one of a cluster that is drawn first.
+    /// Generates fault `number` (from 1) for `seed`. A failure of several machines yields one fault per machine. With
+    /// several clusters, the target cluster is picked first.
     pub fn fault(&self, scenario: &Scenario, seed: u64, number: u64) -> Vec<Planned> {
         if scenario.others.is_empty() {
             return self.fault_of_cluster(scenario, seed, number);
@@ -109,7 +111,7 @@ impl ChaosProfile {
         self.draw_kind(kind, scenario, &aim, (at, duration), &mut random)
     }
 
-    /// A beginning while the anchor lasts or just after; in a stretch, close to its beginning or end.
+    /// Picks a start time during or shortly after the anchor. With a window, it is close to the anchor's start or end.
     fn after(&self, (anchor, length): (Span, Span), latest: Span, random: &mut Random) -> Span {
         if self.stretch.is_none() {
             let latest = (anchor + length + AFTERMATH).min(latest);
@@ -120,12 +122,12 @@ impl ChaosProfile {
         (moment + off).min(latest)
     }
 
-    /// Beginning and length, inside the fault phase.
+    /// Picks a start time and duration within the fault phase.
     fn window(&self, (from, width): (Span, Span), scenario: &Scenario, random: &mut Random) -> (Span, Span) {
         let phase = scenario.phases.faults;
         let longest = self.lengths.1.min(phase).as_ns().max(1);
         let duration = Span::from_ns(random.log_uniform(self.lengths.0.as_ns().clamp(1, longest), longest));
-        // Whole milliseconds: exact enough, and readable in a report and in a file.
+        // Whole milliseconds are precise enough, and readable in reports and files.
         let duration = Span::from_ms(duration.as_ms().max(1)).min(phase);
         let latest = phase - duration;
         let at = random.span(from.min(latest), (from + width).min(latest));

@@ -1,7 +1,7 @@
-//! What a scenario leaves to the seed of a run: which of some targets a fault hits, and how a partition splits the servers.
+//! Random choices within a scenario's faults: which targets a fault hits, and how a partition splits the servers.
 //!
-//! A choice is made when the schedule is drawn; the schedule then names what was chosen. Each entry of a scenario draws from a
-//! stream of its own.
+//! Choices are resolved when the schedule is generated, so a schedule has only concrete targets. Each scenario entry
+//! uses its own RNG stream.
 
 use models::id::HostId;
 use models::random::{Purpose, Random};
@@ -12,21 +12,21 @@ use crate::fault::{Fault, HostSelector, Mode, Place, ProcessSelector, Route};
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
 
-/// Something that the seed decides.
+/// A choice that the seed resolves.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Choice {
-    /// Which processes are hit, each by a fault of its own, one `every` so much time.
+    /// Target processes. Each gets its own fault, and the faults start `every` apart.
     Processes {
-        /// Out of which, and how many.
+        /// Candidates, and the number to pick.
         any: AnyOf<ProcessSelector>,
-        /// From the beginning of one to that of the next.
+        /// Interval between start times.
         every: Span,
     },
-    /// Which hosts are hit, each by a fault of its own, one `every` so much time.
+    /// Target hosts. Each gets its own fault, and the faults start `every` apart.
     Hosts {
-        /// Out of which, and how many.
+        /// Candidates, and the number to pick.
         any: AnyOf<HostSelector>,
-        /// From the beginning of one to that of the next.
+        /// Interval between start times.
         every: Span,
     },
     /// The senders of a route.
@@ -35,23 +35,23 @@ pub enum Choice {
     To(AnyOf<Place>),
     /// The groups of a partition.
     Split {
-        /// How they lie.
+        /// Shape of the partition.
         shape: Shape,
-        /// The hosts that are split; none named means all hosts of brokers and ZooKeeper servers.
+        /// Hosts to split; empty means all server hosts.
         hosts: Vec<HostId>,
     },
 }
 
-/// Some of several.
+/// A random selection from a list.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AnyOf<T> {
-    /// How many; at least one and at most all.
+    /// Number to pick: at least one and at most all.
     pub count: u32,
-    /// Out of which.
+    /// Candidates.
     pub of: Vec<T>,
 }
 
-/// How a partition splits hosts. Who stands where is drawn.
+/// Shape of a network partition. Hosts are assigned to its groups at random.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Shape {
     /// Two halves; the second has one more if the number is odd.
@@ -62,16 +62,16 @@ pub enum Shape {
     Majority,
     /// At least one host and less than a third of them, and the others.
     MinorityThird,
-    /// Each host reaches a majority, no two hosts the same one.
+    /// Each host can reach a different majority.
     MajoritiesRing,
     /// Two halves, and one host that reaches both.
     Bridge,
-    /// The host of the controller, that of ZooKeeper's leader, or both are alone, as the roles are when it begins.
+    /// Isolates the host of the controller, of the ZooKeeper leader, or both. Roles are resolved when the fault starts.
     Primaries,
 }
 
 impl Shape {
-    /// The words for them in scenario files.
+    /// Shape names in scenario files.
     pub const WORDS: &[(&str, Self)] = &[
         ("halves", Self::Halves),
         ("one", Self::One),
@@ -82,12 +82,12 @@ impl Shape {
         ("primaries", Self::Primaries),
     ];
 
-    /// The word for it.
+    /// Returns the shape's name in scenario files.
     pub fn word(self) -> &'static str {
         Self::WORDS.iter().find(|(_, shape)| *shape == self).map_or("", |(word, _)| word)
     }
 
-    /// The fewest hosts that can be split so.
+    /// Returns the minimum number of hosts for this shape.
     pub fn least_hosts(self) -> usize {
         match self {
             Self::Halves | Self::One | Self::Primaries => 2,
@@ -96,7 +96,7 @@ impl Shape {
         }
     }
 
-    /// The fault that splits `hosts` so.
+    /// Returns a fault that partitions `hosts` in this shape.
     pub fn split(self, hosts: &[HostId], mode: Mode, scenario: &Scenario, random: &mut Random) -> Fault {
         let place = |host: &HostId| Place::Host(HostSelector::Host(*host));
         let mut hosts = hosts.to_vec();
@@ -121,7 +121,7 @@ impl Shape {
                 let (a, b) = rest.split_at(rest.len() / 2);
                 vec![[a, bridge].concat(), [bridge, b].concat()]
             }
-            // Whoever is at most `reach` places away on the ring is reached: that many on either side are a majority.
+            // Each host reaches `reach` neighbours on either side of the ring, which makes a majority.
             Self::MajoritiesRing => {
                 let reach = (count / 2).div_ceil(2);
                 (0..count).map(|start| (start..=start + reach).map(|place| hosts[place % count]).collect()).collect()
@@ -148,7 +148,7 @@ fn primaries(scenario: &Scenario, random: &mut Random) -> Vec<Place> {
 }
 
 impl<T: Clone> AnyOf<T> {
-    /// The chosen ones, in the order of the list.
+    /// Picks `count` candidates, keeping their list order.
     fn draw(&self, random: &mut Random) -> Vec<T> {
         let mut indices: Vec<usize> = (0..self.of.len()).collect();
         random.shuffle(&mut indices);
@@ -158,7 +158,7 @@ impl<T: Clone> AnyOf<T> {
     }
 }
 
-/// Choices have streams of their own, apart from those of drawn faults.
+/// Base of the RNG streams for choices, separate from those of generated faults.
 const CHOICE_STREAMS: u64 = 1 << 32;
 
 /// The hosts of the cluster's brokers, controllers and ZooKeeper servers, ascending.
@@ -172,7 +172,7 @@ pub(crate) fn server_hosts(scenario: &Scenario) -> Vec<HostId> {
 }
 
 impl Planned {
-    /// What `seed` makes of entry `number` of the scenario: one fault, or one for each target that is chosen.
+    /// Resolves scenario entry `number` for `seed` into one fault, or one per chosen target.
     pub(crate) fn draw(&self, scenario: &Scenario, seed: u64, number: u64) -> Vec<Self> {
         let mut random = Random::new(seed, Purpose::Schedule, CHOICE_STREAMS + number);
         let decided = |fault: Fault| Self { choice: None, fault, ..self.clone() };
@@ -202,7 +202,7 @@ impl Planned {
         }
     }
 
-    /// Faults that begin one after the other; with a name, each has a number in it.
+    /// Staggers the faults by `every`. If the entry is named and there are several, each name gets a number.
     pub(crate) fn one_by_one(&self, faults: Vec<Fault>, every: Span) -> Vec<Self> {
         let alone = faults.len() == 1;
         let one = |(number, fault): (u64, Fault)| Self {

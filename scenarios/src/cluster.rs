@@ -1,4 +1,5 @@
-//! The cluster: ZooKeeper servers, or controllers in their place, and Kafka brokers with their settings, versions and defects.
+//! Cluster configuration: ZooKeeper servers or KRaft controllers, and brokers, with their settings, versions and known
+//! bugs.
 
 use models::defect::{Defect, Defects};
 use models::id::{BrokerId, HostId, Sid};
@@ -14,15 +15,15 @@ use serde::{Deserialize, Serialize};
 
 use crate::node_options::Misplaced;
 
-/// The word for "all known defects repaired".
+/// Version name for an idealised release without known bugs.
 pub const FIXED: &str = "fixed";
 
-/// Both systems.
+/// A Kafka cluster and its ZooKeeper ensemble.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cluster {
-    /// The ensemble; without servers in KRaft mode.
+    /// The ensemble; it has no servers in KRaft mode.
     pub zookeeper: ZooKeeper,
-    /// The brokers; none if the ensemble stands alone.
+    /// The brokers; empty in a ZooKeeper-only scenario.
     pub kafka: Kafka,
 }
 
@@ -32,7 +33,7 @@ impl Cluster {
         self.gaps_for(false)
     }
 
-    /// Like [`Cluster::gaps`], and with `has_groups` also the differences that only consumer groups meet.
+    /// Like [`Cluster::gaps`], but with `has_groups` also returns the differences that only affect consumer groups.
     pub fn gaps_for(&self, has_groups: bool) -> Vec<String> {
         let (kafka, zookeeper) = (&self.kafka, &self.zookeeper);
         let of_kafka: Option<Vec<&str>> = match &kafka.quorum {
@@ -46,7 +47,7 @@ impl Cluster {
         of_kafka.chain(of_zookeeper.map(|gap| format!("ZooKeeper {}: {gap}", zookeeper.version))).collect()
     }
 
-    /// Whether there are brokers.
+    /// Returns whether the cluster has brokers.
     pub fn has_kafka(&self) -> bool {
         !self.kafka.brokers.is_empty()
     }
@@ -57,7 +58,7 @@ impl Cluster {
 pub struct ZooKeeper {
     /// The release, or [`FIXED`].
     pub version: String,
-    /// Every defect that is on: the version's and those switched on besides.
+    /// Enabled known bugs: those of the version, plus any enabled explicitly.
     pub defects: Defects,
     /// The settings of every server.
     pub config: ZooKeeperConfig,
@@ -70,9 +71,9 @@ pub struct ZooKeeper {
 pub struct ZooKeeperServer {
     /// `myid`.
     pub sid: Sid,
-    /// Where it runs.
+    /// Host of the server.
     pub host: HostId,
-    /// When its host begins to start it, since the beginning of the run.
+    /// Time at which the server is launched, relative to the start of the run.
     pub start: Span,
 }
 
@@ -81,7 +82,7 @@ pub struct ZooKeeperServer {
 pub struct Kafka {
     /// The release, or [`FIXED`].
     pub version: String,
-    /// Every defect that is on: the version's and those switched on besides.
+    /// Enabled known bugs: those of the version, plus any enabled explicitly.
     pub defects: Defects,
     /// The brokers, by ascending id.
     pub brokers: Vec<Broker>,
@@ -90,7 +91,7 @@ pub struct Kafka {
     pub quorum: Option<Quorum>,
 }
 
-/// The controllers of a cluster in KRaft mode. One that has the id of a broker is that broker too (`process.roles=broker,controller`).
+/// The KRaft controller quorum. A controller with a broker's id is a combined node (`process.roles=broker,controller`).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Quorum {
     /// Options that only KRaft mode has, each with the value of the nodes that read it. Where both kinds of node read an
@@ -104,21 +105,21 @@ pub struct Quorum {
     pub misplaced: Vec<Misplaced>,
     /// The controllers, by ascending id.
     pub controllers: Vec<Controller>,
-    /// Who of them votes at first, where voters can be added and removed (kraft.version 1); the others stand by. `None` if all vote, for
-    /// good (`controller.quorum.voters`).
+    /// Initial voters of a dynamic quorum (`kraft.version` 1); the other controllers are on standby. `None` means a
+    /// static quorum in which all vote (`controller.quorum.voters`).
     #[serde(default)]
     pub initial: Option<Vec<BrokerId>>,
-    /// Who of them is asked for the leader (`controller.quorum.bootstrap.servers`); `None` for all.
+    /// Controllers to query for the leader (`controller.quorum.bootstrap.servers`); `None` means all.
     #[serde(default)]
     pub bootstrap: Option<Vec<BrokerId>>,
 }
 
-/// A controller of KRaft mode.
+/// A KRaft controller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Controller {
     /// `node.id`.
     pub id: BrokerId,
-    /// Where it runs.
+    /// Host of the controller.
     pub host: HostId,
 }
 
@@ -127,26 +128,26 @@ pub struct Controller {
 pub struct Broker {
     /// `broker.id`; the same as in `config`.
     pub id: BrokerId,
-    /// Where it runs.
+    /// Host of the broker.
     pub host: HostId,
-    /// `zookeeper.connect`: the servers that its client knows, in the order written.
+    /// `zookeeper.connect`: the servers in the connect string, in order.
     pub zookeeper_connect: Vec<Sid>,
     /// Its settings.
     pub config: BrokerConfig,
 }
 
 impl Kafka {
-    /// The release; none if all known defects are repaired.
+    /// Returns the release, or `None` for the idealised version.
     pub fn release(&self) -> Option<KafkaRelease> {
         KafkaRelease::parse(&self.version).ok()
     }
 
-    /// The release in KRaft mode; the newest one if all known defects are repaired.
+    /// Returns the KRaft release; the idealised version uses the newest.
     pub fn kraft_release(&self) -> KraftRelease {
         KraftRelease::parse(&self.version).unwrap_or_else(|_| KraftRelease::newest())
     }
 
-    /// The known defects of its release.
+    /// Returns the known bugs of the release.
     pub fn known_defects(&self) -> Defects {
         match &self.quorum {
             Some(_) => KraftRelease::parse(&self.version).map_or(Defects::NONE, KraftRelease::defects),
@@ -154,7 +155,7 @@ impl Kafka {
         }
     }
 
-    /// A broker's options as they are without a line about them.
+    /// Returns the release's default broker configuration.
     pub fn broker_defaults(&self) -> BrokerConfig {
         match &self.quorum {
             Some(_) => self.kraft_release().broker(),
@@ -191,7 +192,7 @@ impl Kafka {
         is_supported && self.brokers.iter().any(|broker| broker.config.unclean_leader_election_enable)
     }
 
-    /// The same of a producer, whose release is that of the brokers.
+    /// Returns the default producer configuration of the brokers' release.
     pub fn producer_defaults(&self) -> ProducerConfig {
         match &self.quorum {
             Some(_) => self.kraft_release().producer(),
@@ -199,7 +200,7 @@ impl Kafka {
         }
     }
 
-    /// The same of a consumer.
+    /// Returns the default consumer configuration of the brokers' release.
     pub fn consumer_defaults(&self) -> ConsumerConfig {
         match &self.quorum {
             Some(_) => self.kraft_release().consumer(),
@@ -207,7 +208,7 @@ impl Kafka {
         }
     }
 
-    /// Switches every defect off, and the protocol among brokers back to the default: old ones bring defects along.
+    /// Disables all known bugs and resets the inter-broker protocol version, since old protocol versions imply bugs.
     pub fn repair(&mut self) {
         (self.version, self.defects) = (FIXED.to_owned(), Defects::NONE);
         for broker in &mut self.brokers {
@@ -215,8 +216,8 @@ impl Kafka {
         }
     }
 
-    /// Switches one defect off; what it implied stays. A broker whose protocol has the defect as a part speaks the oldest one
-    /// that has not, and keeps what else was a part of its own.
+    /// Disables one known bug, keeping the bugs that it implied. A broker whose protocol version includes the bug moves
+    /// to the oldest version without it; the other bugs of its previous version stay enabled.
     pub fn repair_one(&mut self, defect: Defect) {
         self.defects = self.defects.without(defect);
         let Some(repaired) = ProtocolVersion::oldest_without(defect) else { return };
@@ -230,40 +231,40 @@ impl Kafka {
         }
         self.defects = self.defects.union(others);
         if self.release().is_some_and(|release| release.protocol() < repaired) {
-            // That release cannot speak it.
+            // The release does not support that protocol version.
             FIXED.clone_into(&mut self.version);
         }
     }
 }
 
 impl ZooKeeper {
-    /// That of a cluster without any.
+    /// Returns the empty ensemble of a cluster without ZooKeeper.
     pub(crate) fn none() -> Self {
         let config = ZooKeeperConfig::default();
         Self { version: FIXED.to_owned(), defects: Defects::NONE, config, servers: Vec::new() }
     }
 
-    /// The release; none if all known defects are repaired.
+    /// Returns the release, or `None` for the idealised version.
     pub fn release(&self) -> Option<ZooKeeperRelease> {
         ZooKeeperRelease::parse(&self.version).ok()
     }
 
-    /// A server's options as they are without a line about them.
+    /// Returns the release's default server configuration.
     pub fn server_defaults(&self) -> ZooKeeperConfig {
         self.release().map_or_else(ZooKeeperConfig::default, ZooKeeperRelease::server)
     }
 
-    /// Switches every defect off.
+    /// Disables all known bugs.
     pub fn repair(&mut self) {
         (self.version, self.defects) = (FIXED.to_owned(), Defects::NONE);
     }
 
-    /// Switches one defect off; what it implied stays.
+    /// Disables one known bug, keeping the bugs that it implied.
     pub fn repair_one(&mut self, defect: Defect) {
         self.defects = self.defects.without(defect);
     }
 
-    /// Servers that make a majority.
+    /// Returns the size of a majority.
     pub fn quorum(&self) -> usize {
         self.servers.len() / 2 + 1
     }
@@ -285,7 +286,7 @@ fn one_defect_is_repaired_and_no_other() {
         quorum: None,
     };
     let on = |kafka: &Kafka| kafka.brokers[0].config.rules(kafka.defects).1;
-    // What was part of the protocol takes a newer one, which leaves the other parts out: they are switched on instead.
+    // Fixing a protocol bug needs a newer protocol, so the old protocol's other bugs are enabled explicitly.
     for protocol in [None, ProtocolVersion::parse("1.0").ok()] {
         let mut kafka = kafka(&[Defect::EpochQueryTooCoarse, Defect::NoMinIsr], protocol);
         let before = on(&kafka);

@@ -1,6 +1,6 @@
-//! The processes of a scenario in the order in which they are deployed, cluster by cluster: ZooKeeper servers or controllers, brokers, the
-//! admin client, producers, consumers, ZooKeeper's own clients; behind them all, the workers of mirrors. A [`ProcessId`] is a position in
-//! that order.
+//! A scenario's processes in deployment order. For each cluster: ZooKeeper servers or controllers, brokers, the admin
+//! client, producers, consumers and ZooKeeper clients. MirrorMaker workers come last. A [`ProcessId`] is an index into
+//! this order.
 
 use std::collections::BTreeMap;
 
@@ -13,12 +13,12 @@ use crate::fault::ProcessSelector;
 use crate::scenario::Scenario;
 use crate::workload::SessionConfig;
 
-/// All processes of a scenario. Brokers and ZooKeeper servers are looked up in the cluster that the scenario is seen from.
+/// All processes of a scenario. Brokers and ZooKeeper servers are looked up in the current cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Deployment {
-    /// The cluster that it is seen from.
+    /// The current cluster.
     pub cluster: ClusterId,
-    /// The processes. [`ProcessId`] is the index.
+    /// The processes, indexed by [`ProcessId`].
     pub processes: Vec<Process>,
 }
 
@@ -27,19 +27,19 @@ pub struct Deployment {
 pub struct Process {
     /// Its id.
     pub id: ProcessId,
-    /// Its name: `zk1`, `controller101`, `broker1`, `admin`, `producer-london-1`, `consumer-frankfurt-2`,
-    /// `session-london-1`; where there are several clusters, with the cluster's in front: `east.zk1`. The workers of a mirror
-    /// are called by it: `mirror-west-east-1`.
+    /// Its name: `zk1`, `controller101`, `broker1`, `admin`, `producer-london-1`, `consumer-frankfurt-2` or
+    /// `session-london-1`. With several clusters, the cluster name is a prefix: `east.zk1`. MirrorMaker workers are
+    /// named after their mirror: `mirror-west-east-1`.
     pub name: String,
-    /// The cluster that it belongs to; the worker of a mirror to the one that it writes to.
+    /// Its cluster. A MirrorMaker worker belongs to the target cluster.
     pub cluster: ClusterId,
-    /// Where it runs.
+    /// Its host.
     pub host: HostId,
-    /// What it is.
+    /// Its kind.
     pub kind: ProcessKind,
 }
 
-/// What a process is.
+/// The kind of a process.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ProcessKind {
     /// A ZooKeeper server.
@@ -47,7 +47,7 @@ pub enum ProcessKind {
         /// `myid`.
         sid: Sid,
     },
-    /// A controller of KRaft mode.
+    /// A KRaft controller.
     Controller {
         /// `node.id`.
         node: BrokerId,
@@ -61,20 +61,20 @@ pub enum ProcessKind {
     Admin,
     /// A producer.
     Producer {
-        /// Its number among all producers, from 0.
+        /// Index among all producers, from 0.
         ordinal: u32,
-        /// How many producers there are.
+        /// Total number of producers.
         of: u32,
         /// Its settings.
         config: ProducerConfig,
     },
     /// A consumer.
     Consumer {
-        /// Its number among all consumers, from 0.
+        /// Index among all consumers, from 0.
         ordinal: u32,
-        /// The group that it is a member of.
+        /// Its consumer group, if any.
         group: Option<Group>,
-        /// What it reads; as a member of a group, all that the group reads.
+        /// Assigned partitions; for a group member, all partitions that the group subscribes to.
         partitions: Vec<TopicPartition>,
         /// Its settings.
         config: ConsumerConfig,
@@ -84,22 +84,22 @@ pub enum ProcessKind {
         /// Its settings.
         config: SessionConfig,
     },
-    /// A worker of a mirror.
+    /// A MirrorMaker worker.
     Mirror {
-        /// The mirror's position among those of the scenario.
+        /// Index of the mirror in the scenario.
         mirror: usize,
-        /// The cluster that it reads.
+        /// The source cluster.
         from: ClusterId,
     },
 }
 
 impl Process {
-    /// Whether it is a broker, a controller or a ZooKeeper server.
+    /// Returns whether this is a broker, controller or ZooKeeper server.
     pub fn is_server(&self) -> bool {
         matches!(self.kind, ProcessKind::Broker { .. } | ProcessKind::Controller { .. } | ProcessKind::ZooKeeper { .. })
     }
 
-    /// The selector that names it within its cluster, as scenario files do.
+    /// Returns the selector that scenario files use for this process within its cluster.
     pub fn selector(&self) -> ProcessSelector {
         match self.kind {
             ProcessKind::Broker { broker } => ProcessSelector::Broker(broker),
@@ -110,7 +110,7 @@ impl Process {
 }
 
 impl Deployment {
-    /// The name of a cluster, as it stands before those of its processes; empty where there is only one.
+    /// Returns the cluster name that prefixes its process names; empty if there is only one cluster.
     pub fn cluster_name(&self, cluster: ClusterId) -> &str {
         let server = self.processes.iter().find(|process| process.cluster == cluster && process.is_server());
         server.and_then(|server| server.name.rsplit_once('.')).map_or("", |(cluster, _)| cluster)
@@ -210,27 +210,27 @@ impl Deployment {
         }
     }
 
-    /// The process of that id.
+    /// Returns the process with this id.
     pub fn process(&self, id: ProcessId) -> Option<&Process> {
         self.processes.get(id.0 as usize)
     }
 
-    /// A process's name, `?` if it does not exist.
+    /// Returns a process's name, or `?` if it does not exist.
     pub fn name(&self, id: ProcessId) -> &str {
         self.process(id).map_or("?", |process| process.name.as_str())
     }
 
-    /// The process of that name.
+    /// Returns the id of the process with this name.
     pub fn named(&self, name: &str) -> Option<ProcessId> {
         self.processes.iter().find(|process| process.name == name).map(|process| process.id)
     }
 
-    /// The processes of the cluster that it is seen from.
+    /// Iterates over the processes of the current cluster.
     pub fn own(&self) -> impl Iterator<Item = &Process> {
         self.processes.iter().filter(|process| process.cluster == self.cluster)
     }
 
-    /// The same processes, seen from another cluster.
+    /// Returns a copy with `cluster` as the current cluster.
     #[must_use]
     pub fn seen_from(&self, cluster: ClusterId) -> Self {
         Self { cluster, ..self.clone() }
@@ -246,8 +246,9 @@ impl Deployment {
         self.own().filter(|process| matches!(process.kind, ProcessKind::Producer { .. } | ProcessKind::Consumer { .. }))
     }
 
-    /// Applications that have a client in this cluster and one in another, of which one is to run: that one with this. The first producer
-    /// there and the first here are of one application, and so on. Where there are mirrors, only clusters count that one leads from or to.
+    /// Returns the (other cluster, this cluster) client pairs that represent one application, of which only one is
+    /// meant to run. Clients are paired by kind and index. If the scenario has mirrors, only clusters connected to this
+    /// one by a mirror count.
     pub fn counterparts(&self) -> Vec<(ProcessId, ProcessId)> {
         let number = |process: &Process| match process.kind {
             ProcessKind::Producer { ordinal, .. } => Some((true, ordinal)),
@@ -310,7 +311,8 @@ impl Deployment {
         })
     }
 
-    /// The nodes of all clusters that are broker and controller at once, each by its two processes here, which are one in truth.
+    /// Iterates over the combined nodes of all clusters as (broker, controller). The model uses two processes for what
+    /// is one in Kafka.
     pub fn combined(&self) -> impl Iterator<Item = (ProcessId, ProcessId)> {
         self.processes.iter().filter_map(|process| {
             let ProcessKind::Broker { broker } = process.kind else { return None };
@@ -321,7 +323,7 @@ impl Deployment {
         })
     }
 
-    /// The other process of the same node, if it is broker and controller at once.
+    /// Returns the other process of a combined node.
     pub fn other_half(&self, process: ProcessId) -> Option<ProcessId> {
         self.combined().find_map(|(broker, controller)| match process {
             _ if process == broker => Some(controller),
@@ -330,12 +332,12 @@ impl Deployment {
         })
     }
 
-    /// Where each of them listens.
+    /// Returns each controller's listener address.
     pub fn controller_addresses(&self) -> BTreeMap<BrokerId, Address> {
         self.controllers().map(|(node, process)| (node, Address { process, port: CONTROLLER_PORT })).collect()
     }
 
-    /// Where each broker listens.
+    /// Returns each broker's listener address.
     pub fn broker_addresses(&self) -> BTreeMap<BrokerId, Address> {
         self.brokers().map(|(broker, process)| (broker, Address { process, port: KAFKA_PORT })).collect()
     }
@@ -347,7 +349,7 @@ impl Deployment {
     }
 }
 
-/// Counts the clients of a site.
+/// Per-site counters for naming clients.
 #[derive(Default)]
 struct SiteNames(BTreeMap<String, u32>);
 

@@ -1,29 +1,29 @@
-//! Text files as people's editors save them: UTF-8, UTF-16, or ISO 8859-1 where the format allows it.
+//! Decoding of text files: UTF-8, UTF-16, or ISO 8859-1 where the format allows it.
 
-/// Why bytes are not text.
+/// An error from decoding a text file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum EncodingError {
     /// Not UTF-8.
     #[error("line {line}: not valid UTF-8; save the file as UTF-8")]
     NotUtf8 {
-        /// The line of the first byte that does not fit, from 1.
+        /// Line of the first invalid byte, from 1.
         line: usize,
     },
-    /// Marked or shaped as UTF-16, and damaged.
-    #[error("looks like UTF-16 and is damaged; save the file as UTF-8")]
+    /// The file looks like UTF-16 but is malformed.
+    #[error("malformed UTF-16; save the file as UTF-8")]
     DamagedUtf16,
 }
 
-/// Reads UTF-8 or UTF-16, with or without a byte-order mark, which is left out. Windows PowerShell 5 writes UTF-16 behind `>`. Where all lines
-/// end in a carriage return alone, as old spreadsheets write them, they end in a line feed.
+/// Decodes UTF-8 or UTF-16 (which `>` writes in Windows PowerShell 5), stripping any byte-order mark. If all lines end
+/// in a bare carriage return, as in old spreadsheet exports, these become line feeds.
 ///
 /// # Errors
-/// The bytes are neither.
+/// Fails if the bytes are neither UTF-8 nor UTF-16.
 pub fn decode(bytes: &[u8]) -> Result<String, EncodingError> {
     let unit: Option<fn([u8; 2]) -> u16> = match bytes {
         [0xff, 0xfe, ..] => Some(u16::from_le_bytes),
         [0xfe, 0xff, ..] => Some(u16::from_be_bytes),
-        // Files of ours begin with an ASCII character, of which UTF-16 makes one byte of text and one zero.
+        // Supported files start with ASCII, which UTF-16 encodes as one text byte and one zero byte.
         [1..=255, 0, 1..=255, 0, ..] => Some(u16::from_le_bytes),
         [0, 1..=255, 0, 1..=255, ..] => Some(u16::from_be_bytes),
         _ => None,
@@ -43,10 +43,10 @@ pub fn decode(bytes: &[u8]) -> Result<String, EncodingError> {
     Ok(if text.contains('\n') { text } else { text.replace('\r', "\n") })
 }
 
-/// The same for a `.properties` file: what is not UTF-8 is ISO 8859-1, as which Java reads such files.
+/// Decodes a `.properties` file, falling back from UTF-8 to ISO 8859-1, the encoding that Java uses for such files.
 ///
 /// # Errors
-/// The file is damaged UTF-16.
+/// Fails if the file is malformed UTF-16.
 pub fn decode_properties(bytes: &[u8]) -> Result<String, EncodingError> {
     match decode(bytes) {
         Err(EncodingError::NotUtf8 { .. }) => Ok(bytes.iter().map(|byte| char::from(*byte)).collect()),

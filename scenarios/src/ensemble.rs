@@ -1,4 +1,4 @@
-//! Who keeps the metadata of a cluster and decides who leads: its ZooKeeper servers, or the controllers of KRaft mode.
+//! A cluster's metadata servers: its ZooKeeper servers or KRaft controllers.
 
 use models::id::HostId;
 use models::time::Span;
@@ -7,17 +7,17 @@ use crate::cluster::Kafka;
 use crate::fault::ProcessSelector;
 use crate::scenario::Scenario;
 
-/// One of them.
+/// A metadata server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Member {
-    /// As scenario files name it.
+    /// Its selector in scenario files.
     pub(crate) process: ProcessSelector,
-    /// Where it runs.
+    /// Its host.
     pub(crate) host: HostId,
 }
 
 impl Scenario {
-    /// All of them, ascending.
+    /// Returns the metadata servers in ascending id order.
     pub(crate) fn ensemble(&self) -> Vec<Member> {
         if self.cluster.kafka.quorum.is_none() {
             let servers = self.cluster.zookeeper.servers.iter();
@@ -28,7 +28,7 @@ impl Scenario {
         controllers.map(|it| Member { process: it.selector(), host: it.host }).collect()
     }
 
-    /// The one that leads the others.
+    /// Returns the selector for the leader of the metadata servers.
     pub(crate) fn ensemble_leader(&self) -> ProcessSelector {
         match self.cluster.kafka.quorum {
             Some(_) => ProcessSelector::Controller,
@@ -36,7 +36,7 @@ impl Scenario {
         }
     }
 
-    /// Whether a process is one of them, and no broker.
+    /// Returns whether a selector refers to a metadata server rather than a broker.
     pub(crate) fn is_in_ensemble(&self, process: ProcessSelector) -> bool {
         match process {
             ProcessSelector::ZooKeeper(_) | ProcessSelector::ZooKeeperLeader => true,
@@ -48,7 +48,7 @@ impl Scenario {
 }
 
 impl Kafka {
-    /// How long a broker may be silent before the others do without it; the first broker's, if they differ. `None` without brokers.
+    /// Returns the broker session timeout (the first broker's, if they differ), or `None` if there are no brokers.
     pub fn session_timeout(&self) -> Option<Span> {
         let first = self.brokers.first()?;
         let of_quorum = self.quorum.as_ref().map(|quorum| quorum.config.session_timeout());

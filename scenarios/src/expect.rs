@@ -1,4 +1,4 @@
-//! What a run is expected to show, besides the laws: bounds on what can be measured.
+//! Expectations: a scenario's bounds on the measurements of a run, checked in addition to the invariants.
 
 mod check;
 mod schedule;
@@ -15,29 +15,30 @@ use crate::units::{Share, show_span};
 
 pub use check::{Check, Measure, Severity};
 
-/// Expectations. An unmet one fails the run as a broken law does.
+/// A scenario's expectations. An unmet one fails the run, like an invariant violation.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Expect {
-    /// Acknowledged records that may be lost. Setting it judges losses even where the settings promise nothing (acks=1,
-    /// unclean election); `None` leaves that to the laws' own gates.
+    /// Number of acknowledged records that may be lost. If set, losses are checked even where the configuration allows
+    /// them (acks=1, unclean election). `None` leaves this to the invariants' preconditions.
     pub permitted_losses: Option<u64>,
-    /// Laws that are known to be broken, each once: the run goes on past that, counts it as permitted, and fails by others alone.
+    /// Invariants that are expected to be violated, without duplicates. Their violations count as allowed, and the run
+    /// continues.
     pub known_breaches: Vec<Law>,
-    /// The steady-state hypothesis: true at the end of the warm-up, else the run is void.
+    /// The steady-state hypothesis. It must hold at the end of the warm-up, or the run is void.
     pub steady_state: Vec<(Gauge, Bound)>,
-    /// True at every instant from the end of the warm-up to the end of the run.
+    /// Bounds that must hold at every instant after the warm-up.
     pub throughout: Vec<(Gauge, Bound)>,
-    /// True at the end of the quiet phase.
+    /// Bounds that must hold at the end of the recovery phase.
     pub at_end: Vec<(Gauge, Bound)>,
-    /// Of the whole run from the end of the warm-up.
+    /// Bounds on totals over the run, excluding the warm-up.
     pub totals: Vec<(Total, Bound)>,
-    /// Of a part of the run, with patience and a severity.
+    /// Checks with a time window, a tolerance and a severity.
     #[serde(default)]
     pub checks: Vec<Check>,
 }
 
 impl Expect {
-    /// All gauges that are bounded somewhere.
+    /// Iterates over all gauges that have a bound.
     pub fn gauges(&self) -> impl Iterator<Item = Gauge> {
         let lists = [&self.steady_state, &self.throughout, &self.at_end];
         let checked = self.checks.iter().filter_map(|check| match check.what {
@@ -48,27 +49,27 @@ impl Expect {
     }
 }
 
-/// A bound, both ends included. The unit is that of what is measured: a count, nanoseconds, parts per million.
+/// An inclusive range, in the unit of the measurement: a count, nanoseconds or parts per million.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bound {
-    /// At least.
+    /// Lower limit.
     pub min: u64,
-    /// At most; `u64::MAX` is no limit.
+    /// Upper limit; `u64::MAX` means none.
     pub max: u64,
 }
 
 impl Bound {
-    /// Exactly this.
+    /// Returns a bound that allows only `value`.
     pub const fn exactly(value: u64) -> Self {
         Self { min: value, max: value }
     }
 
-    /// Whether a measured value keeps it.
+    /// Returns whether `value` is within the bound.
     pub const fn holds(self, value: u64) -> bool {
         self.min <= value && value <= self.max
     }
 
-    /// How it is written, with values of `unit`.
+    /// Formats the bound in `unit`.
     pub fn text(self, unit: Unit) -> String {
         match (self.min, self.max) {
             (min, max) if min == max => unit.show(min),
@@ -79,10 +80,10 @@ impl Bound {
     }
 }
 
-/// In what something is measured.
+/// The unit of a measurement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unit {
-    /// A number of things.
+    /// A count.
     Count,
     /// Nanoseconds.
     Span,
@@ -91,7 +92,7 @@ pub enum Unit {
 }
 
 impl Unit {
-    /// Writes a value.
+    /// Formats a value.
     pub fn show(self, value: u64) -> String {
         match self {
             Self::Count => value.to_string(),
@@ -111,15 +112,15 @@ macro_rules! words {
         pub enum $name { $($(#[$item_doc])* $item,)* $($($(#[$of_doc])* $of($what),)*)? }
 
         impl $name {
-            /// The words for them in scenario files, without those that are of something.
+            /// Names in scenario files, excluding parameterised variants.
             pub const WORDS: &'static [(&'static str, Self)] = &[$(($word, Self::$item)),*];
 
-            /// The word for it.
+            /// Returns the name in scenario files.
             pub fn word(self) -> &'static str {
                 match self { $(Self::$item => $word,)* $($(Self::$of(_) => $of_word,)*)? }
             }
 
-            /// In what it is measured.
+            /// Returns the unit.
             pub fn unit(self) -> Unit {
                 match self { $(Self::$item => Unit::$unit,)* $($(Self::$of(_) => Unit::$of_unit,)*)? }
             }
@@ -134,11 +135,11 @@ macro_rules! words {
 }
 
 words!(
-    /// What has a value at every instant.
+    /// A measurement that has a value at every instant.
     Gauge {
         /// The sum of ActiveControllerCount over all brokers.
         Controllers = "controllers", Count;
-        /// Brokers registered in ZooKeeper with their present incarnation.
+        /// Brokers whose current incarnation is registered in ZooKeeper.
         Brokers = "brokers", Count;
         /// ZooKeeper servers that lead and serve.
         ZooKeeperLeaders = "zookeeper_leaders", Count;
@@ -149,15 +150,15 @@ words!(
         /// Partitions without a leader.
         Offline = "offline", Count;
     } of {
-        /// The sum of ActiveControllerCount that the monitor of a site shows; 0 before its first scrape.
+        /// The sum of ActiveControllerCount as seen by a site's monitoring; 0 before its first scrape.
         ControllersSeenFrom(SiteId) = "controllers_seen_from", Count;
-        /// A metric of the brokers that run, put together as [`Metric::together`] says.
+        /// A metric of the running brokers, aggregated by [`Metric::together`].
         Metric(Metric) = "metrics", Count;
     }
 );
 
 words!(
-    /// What adds up over a run.
+    /// A measurement aggregated over a whole run.
     Total {
         /// Times that a broker won the controller election.
         ControllerChanges = "controller_changes", Count;
@@ -165,55 +166,55 @@ words!(
         SessionsExpired = "sessions_expired", Count;
         /// New registrations of brokers (a new czxid).
         Registrations = "registrations", Count;
-        /// Partition leader elections: committed leader epochs with another leader than before.
+        /// Partition leader elections: committed leader epochs that changed the leader.
         LeaderElections = "leader_elections", Count;
         /// Committed ISR changes that removed a replica.
         IsrShrinks = "isr_shrinks", Count;
         /// Truncations that removed at least one record.
         Truncations = "truncations", Count;
-        /// Restarts of a process that had lost something it had written.
+        /// Restarts of a process that lost data it had written.
         LossyRestarts = "lossy_restarts", Count;
         /// Records whose outcome the producer did not learn.
         AmbiguousWrites = "ambiguous_writes", Count;
-        /// Generations of consumer groups that began to read.
+        /// Consumer group generations that started consuming.
         GroupRebalances = "group_rebalances", Count;
-        /// Members that coordinators removed from their groups for their silence.
+        /// Group members that the coordinator removed because they timed out.
         MembersExpired = "members_expired", Count;
-        /// Times that ZooKeeper ceased to have a serving leader.
+        /// Times that ZooKeeper lost its serving leader.
         QuorumLosses = "quorum_losses", Count;
         /// Times that a ZooKeeper server began to lead and serve.
         ZooKeeperElections = "zookeeper_elections", Count;
         /// The longest time without any acknowledged record.
         LongestOutage = "longest_outage", Span;
-        /// From the first fault to the first reaction of anybody (S-DETECT).
+        /// Time from the first fault to the cluster's first reaction (S-DETECT).
         DetectTime = "detect_time", Span;
         /// The longest time from a partition's last acknowledgement under one leader to its first under the next
         /// (S-FAILOVER-TIME).
         FailoverTime = "failover_time", Span;
-        /// The longest time in all for which a partition acknowledged nothing, short pauses aside (S-UNAVAILABILITY).
+        /// The longest total time that a partition acknowledged nothing, ignoring short pauses (S-UNAVAILABILITY).
         Unavailability = "unavailability", Span;
-        /// The oldest record that a follower took, since its leader had appended it (S-REPL-LAG).
+        /// The longest time from a leader's append of a record to its replication on a follower (S-REPL-LAG).
         ReplicationLag = "replication_lag", Span;
-        /// Time that partitions spent with fewer in-sync replicas than replicas, all together (S-UNDER-REPLICATED).
+        /// Time spent under-replicated, summed over partitions (S-UNDER-REPLICATED).
         UnderReplicatedTime = "under_replicated_time", Span;
-        /// Time that partitions spent below `min.insync.replicas`, all together (S-UNDER-REPLICATED).
+        /// Time spent below `min.insync.replicas`, summed over partitions (S-UNDER-REPLICATED).
         UnderMinIsrTime = "under_min_isr_time", Span;
-        /// The oldest acknowledged record that a consumer read on to (S-STALE-READ).
+        /// Age of the oldest acknowledged record at the time a consumer reached it (S-STALE-READ).
         StaleRead = "stale_read", Span;
-        /// From the end of the last fault until every liveness law holds.
+        /// Time from the end of the last fault until every liveness invariant holds.
         Recovery = "recovery", Span;
-        /// Records acknowledged, of those sent.
+        /// Share of sent records that were acknowledged.
         Acknowledged = "acknowledged", Share;
     }
 );
 
 words!(
-    /// What became of the records that were handed to producers in the time before each moment, looked at once a second. One without an
-    /// answer counts by its age.
+    /// A producer service level, sampled once a second over a sliding window of sent records. A record that has no
+    /// response yet counts with its current age.
     Level {
-        /// The share that was acknowledged within a second.
+        /// Share of records acknowledged within a second.
         Availability = "availability", Share;
-        /// Median time until the acknowledgement.
+        /// Median acknowledgement latency.
         LatencyP50 = "latency_p50", Span;
         /// 95th percentile.
         LatencyP95 = "latency_p95", Span;

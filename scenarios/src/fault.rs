@@ -1,4 +1,4 @@
-//! Faults and the words that say whom they hit. [`table`] has a row for each fault: begin there.
+//! Faults and their target selectors. Start with [`table`], which has a row for each fault.
 
 mod kind;
 pub mod scope;
@@ -22,26 +22,26 @@ pub use table::Fault;
 pub(crate) use text::Names;
 pub use words::{DiskOps, DnsAnswer, Errno, LostRoute, Mode, Unsynced};
 
-/// Packets from some places to some others.
+/// The packets from one set of hosts to another.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Route {
     /// Senders.
     pub from: Vec<Place>,
-    /// Receivers; none named means every host that is not among the senders.
+    /// Receivers; empty means every host that is not a sender.
     pub to: Vec<Place>,
-    /// Whether packets the other way are meant too.
+    /// Whether the reverse direction is included.
     pub both_ways: bool,
-    /// Packets of which connections are meant.
+    /// Port filter.
     pub ports: Ports,
 }
 
-/// Packets by the port that the accepting end of their connection listens on. A packet is meant if either list has its port;
-/// with both empty, every packet is.
+/// A packet filter on the listening port of a connection. A packet matches if either list has its port; if both are
+/// empty, all packets match.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Ports {
-    /// Packets from the end that listens there.
+    /// Matches packets sent from these listening ports.
     pub src: Vec<Port>,
-    /// Packets to the end that listens there.
+    /// Matches packets sent to these listening ports.
     pub dst: Vec<Port>,
 }
 
@@ -54,7 +54,7 @@ pub enum Place {
     Host(HostSelector),
 }
 
-/// A host, by itself or by what runs on it.
+/// A host, selected directly or by a process that runs on it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HostSelector {
     /// This host.
@@ -63,15 +63,15 @@ pub enum HostSelector {
     Of(ProcessSelector),
 }
 
-/// A process, by id or by the role that it has when the fault begins. A role that nobody has then hits nobody; the run
-/// reports it.
+/// A process, selected by id or by its role when the fault starts. If the role is vacant, the fault has no effect and
+/// the run reports this.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ProcessSelector {
     /// This process.
     Process(ProcessId),
-    /// The broker of that id.
+    /// The broker with this id.
     Broker(BrokerId),
-    /// The ZooKeeper server of that sid.
+    /// The ZooKeeper server with this sid.
     ZooKeeper(Sid),
     /// The broker with the newest claim to be the active controller.
     Controller,
@@ -87,7 +87,7 @@ impl Route {
         Self { from: vec![a], to: vec![b], both_ways: true, ports: Ports::default() }
     }
 
-    /// Both directions between some places and some others; no others named means all.
+    /// Both directions between two sets of places; an empty `to` means all other hosts.
     pub fn mutual(from: Vec<Place>, to: Vec<Place>) -> Self {
         Self { from, to, both_ways: true, ports: Ports::default() }
     }
@@ -97,15 +97,15 @@ impl Route {
         Self { from: vec![from], to: vec![to], both_ways: false, ports: Ports::default() }
     }
 
-    /// Whether it is known before a run that both ends are one host.
+    /// Returns whether both ends are known, before the run, to be the same host.
     pub(crate) fn joins_nobody(&self, scenario: &Scenario, deployment: &Deployment) -> bool {
         let by_role = |place: &Place| matches!(place, Place::Host(host) if host.fixed(deployment).is_none());
         let fixed = !self.from.iter().chain(&self.to).any(by_role);
         fixed && self.pairs(scenario, |host| host.fixed(deployment)).is_empty()
     }
 
-    /// The directed pairs of hosts that the route stands for, in ascending order, without pairs of a host with itself.
-    /// `resolve` answers for selectors by role.
+    /// Returns the route's (sender, receiver) host pairs in ascending order, excluding self-pairs. `resolve` resolves
+    /// role selectors.
     pub fn pairs(
         &self,
         scenario: &Scenario,
@@ -143,19 +143,19 @@ impl Route {
 }
 
 impl Place {
-    /// The process by which it is named, if it is.
+    /// Returns the process that selects this place, if any.
     pub fn process(self) -> Option<ProcessSelector> {
         if let Self::Host(host) = self { host.process() } else { None }
     }
 }
 
 impl HostSelector {
-    /// The process by which it is named, if it is.
+    /// Returns the process that selects this host, if any.
     pub fn process(self) -> Option<ProcessSelector> {
         if let Self::Of(process) = self { Some(process) } else { None }
     }
 
-    /// The host, where no role has to be looked up.
+    /// Returns the host, unless it depends on a role.
     pub fn fixed(self, deployment: &Deployment) -> Option<HostId> {
         match self {
             Self::Host(host) => Some(host),
@@ -167,7 +167,7 @@ impl HostSelector {
 }
 
 impl ProcessSelector {
-    /// The process, where no role has to be looked up.
+    /// Returns the process, unless it depends on a role.
     pub fn fixed(self, deployment: &Deployment) -> Option<ProcessId> {
         match self {
             Self::Process(process) => Some(process),
@@ -179,12 +179,12 @@ impl ProcessSelector {
 }
 
 impl Fault {
-    /// A silent cut.
+    /// Creates a network partition that silently drops packets.
     pub fn cut(route: Route) -> Self {
         Self::Cut { route, mode: Mode::Silent }
     }
 
-    /// The same fault of another process; without change if it hits none.
+    /// Returns a copy with another target process; unchanged if the fault targets no process.
     #[must_use]
     pub fn with_process(&self, to: ProcessSelector) -> Self {
         let mut fault = self.clone();
@@ -194,7 +194,7 @@ impl Fault {
         fault
     }
 
-    /// The same fault of another host; without change if it hits none.
+    /// Returns a copy with another target host; unchanged if the fault targets no host.
     #[must_use]
     pub fn with_host(&self, to: HostSelector) -> Self {
         let mut fault = self.clone();
@@ -204,7 +204,7 @@ impl Fault {
         fault
     }
 
-    /// The same fault on a route that `change` has changed; without change if it has none.
+    /// Returns a copy with `change` applied to its route; unchanged if the fault has no route.
     #[must_use]
     pub fn with_route(&self, change: impl FnOnce(&mut Route)) -> Self {
         let mut fault = self.clone();
@@ -219,12 +219,12 @@ impl Fault {
         if let Victim::Route(route) = self.victim() { Some(route) } else { None }
     }
 
-    /// The process that it hits, if it hits one.
+    /// Returns the target process, if any.
     pub fn process(&self) -> Option<ProcessSelector> {
         if let Victim::Process(process) = self.victim() { Some(*process) } else { None }
     }
 
-    /// The host that it hits, if it hits one.
+    /// Returns the target host, if any.
     pub fn host(&self) -> Option<HostSelector> {
         if let Victim::Host(host) = self.victim() { Some(*host) } else { None }
     }

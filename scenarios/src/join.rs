@@ -1,4 +1,4 @@
-//! Clusters of several scenarios in one world.
+//! Merges the clusters of several scenarios into one scenario.
 
 use models::id::{ClusterId, HostId};
 
@@ -8,12 +8,11 @@ use crate::scenario::{NamedCluster, Scenario};
 use crate::topology::{Link, SiteId, Topology};
 
 impl Scenario {
-    /// The clusters of `parts`, each a scenario of one cluster, in one world that has all else from the first part. Sites of one
-    /// name are one site. Two sites that no part joins are joined as `between` says. A host whose name is taken bears that of its
-    /// cluster in front.
+    /// Merges single-cluster scenarios, taking all other settings from the first. Sites with the same name are merged,
+    /// and sites that no part links are linked by `between`. A duplicate host name is prefixed with its cluster's name.
     ///
     /// # Panics
-    /// If there is no part.
+    /// Panics if `parts` is empty.
     #[must_use]
     pub fn joined(parts: Vec<(String, Self)>, between: &Netem) -> Self {
         let mut topology = Topology::default();
@@ -53,7 +52,7 @@ impl Scenario {
 }
 
 impl Topology {
-    /// Takes in all that is in another one. Returns the new number of each of its hosts.
+    /// Merges another topology into this one, and returns the new id of each of its hosts.
     fn take(&mut self, other: &Self, cluster: &str) -> Vec<HostId> {
         if self.sites.is_empty() {
             (self.lan, self.loopback) = (other.lan.clone(), other.loopback.clone());

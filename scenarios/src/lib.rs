@@ -1,11 +1,11 @@
-//! What is there, and what happens to it: topology, cluster, workload, faults, expectations. Nothing here runs.
+//! Scenario definitions: topology, cluster, workload, faults and expectations.
 //!
-//! Read [`scenario`] first: a [`Scenario`] is the argument of a run, beside the seed. [`deployment`] turns it into numbered
-//! processes, so that engine, laws and report agree on ids and names; [`schedule`] expands explicit faults and the
-//! [`chaos`] profile into what happens when. Scenarios come from YAML ([`Scenario::parse`]), from the embedded [`library`],
-//! or from an operator's own files ([`import`]).
+//! Start with [`scenario`]: a [`Scenario`] and a seed are the inputs of a run. [`deployment`] turns it into numbered
+//! processes, so that the engine, the invariants and the report agree on ids and names. [`schedule`] expands explicit
+//! faults and the [`chaos`] profile into a timed list. Scenarios come from YAML ([`Scenario::parse`]), from the
+//! embedded [`library`], or from an operator's own files ([`import`]).
 //!
-//! Absent by design: anything that runs, and floating point.
+//! By design, this crate runs nothing and uses no floating point.
 
 pub mod advice;
 pub mod bridge;

@@ -1,4 +1,4 @@
-//! The scenarios that are part of the binary.
+//! The built-in scenario library.
 
 use crate::nearest::hint;
 use crate::scenario::Scenario;
@@ -59,7 +59,7 @@ const ENTRIES: &[Entry] = library![in "":
     "two-of-three-controllers-lost",
 ];
 
-/// One or more for each defect; each says what it `demonstrates`.
+/// At least one scenario per known bug. Each declares what it `demonstrates`.
 const DEFECTS: &[Entry] = library![in "defects/":
     "unnoticed-restart",
     "power-loss-stuck",
@@ -132,7 +132,7 @@ const DEFECTS: &[Entry] = library![in "defects/":
     "stale-fetch-answer",
 ];
 
-/// The stretch cluster as an operator's own files: path and text of each `server.properties`.
+/// The stretch cluster as operator files: path and text of each `server.properties`.
 pub const STRETCH_CLUSTER_BROKERS: &[(&str, &str)] = &[
     ("stretch-cluster/broker-1.properties", include_str!("../library/stretch-cluster/broker-1.properties")),
     ("stretch-cluster/broker-2.properties", include_str!("../library/stretch-cluster/broker-2.properties")),
@@ -144,33 +144,33 @@ pub const STRETCH_CLUSTER_BROKERS: &[(&str, &str)] = &[
 pub const STRETCH_CLUSTER_ZOO_CFG: (&str, &str) =
     ("stretch-cluster/zoo.cfg", include_str!("../library/stretch-cluster/zoo.cfg"));
 
-/// The scenarios about deployments, the default first.
+/// Returns the deployment scenarios, the default first.
 pub fn list() -> &'static [Entry] {
     ENTRIES
 }
 
-/// The scenarios about defects. Each has its defects switched on.
+/// Returns the scenarios that reproduce known bugs. Each has its bugs enabled.
 pub fn defects() -> &'static [Entry] {
     DEFECTS
 }
 
-/// The scenario of that name.
+/// Looks up a scenario by name.
 ///
 /// # Errors
-/// There is none; the message names the nearest one.
+/// Fails if there is none. The message suggests the closest match.
 pub fn find(name: &str) -> Result<&'static Entry, String> {
     let all = || ENTRIES.iter().chain(DEFECTS);
     all().find(|entry| entry.name == name).ok_or_else(|| {
         let hint = hint(name, all().map(|entry| entry.name));
-        format!("there is no scenario `{name}` in the library{hint}; `sim scenarios list` names them all")
+        format!("there is no scenario `{name}` in the library{hint}; `sim scenarios list` lists them all")
     })
 }
 
 impl Entry {
-    /// Reads the scenario. Tests hold that this succeeds for every entry.
+    /// Parses the scenario. Tests check that this succeeds for every entry.
     ///
     /// # Errors
-    /// As [`Scenario::parse`].
+    /// Same as [`Scenario::parse`].
     pub fn scenario(&self) -> Result<Scenario, Vec<ScenarioError>> {
         Scenario::parse(&format!("{}.yaml", self.name), self.text)
     }
@@ -195,18 +195,18 @@ fn every_scenario_of_the_library_is_valid_and_survives_printing_and_recording() 
 }
 
 #[test]
-fn a_scenario_about_a_defect_switches_it_on_and_says_what_it_breaks() {
+fn a_defect_scenario_enables_its_bug_and_names_the_violated_invariant() {
     for entry in defects() {
         let scenario = entry.scenario().expect("the library is valid");
         let demonstrated = scenario.demonstrates.as_ref().expect(entry.name);
         let known =
             scenario.defects().iter().flat_map(|defect| defect.facts().laws).any(|law| *law == demonstrated.law);
-        assert!(known, "{}: no defect that it switches on is known to break {}", entry.name, demonstrated.law);
+        assert!(known, "{}: none of its enabled bugs is known to violate {}", entry.name, demonstrated.law);
         assert_ne!(scenario.repaired(), scenario);
     }
     let shows = |entry: &&Entry| entry.scenario().is_ok_and(|scenario| scenario.demonstrates.is_some());
     let others: Vec<&str> = list().iter().filter(shows).map(|entry| entry.name).collect();
-    assert_eq!(others, ["mirror-restart-then-source-lost"], "what the design of MirrorMaker permits is no defect");
+    assert_eq!(others, ["mirror-restart-then-source-lost"], "behaviour that MirrorMaker's design allows is not a bug");
 }
 
 #[test]

@@ -91,7 +91,7 @@ pub(crate) fn java_name(property: &str) -> Option<&'static str> {
     ALIASES.iter().find(|(own, _)| *own == property).map(|(_, java)| *java)
 }
 
-/// Whether only librdkafka accepts this property with this value.
+/// Returns whether only librdkafka accepts this property with this value.
 pub(crate) fn is_specific(property: &str, value: &str) -> bool {
     let has_own_value = value.split(',').any(|word| java_word(property, word).is_some());
     java_name(property).is_some() || OWN.contains(&property) || has_own_value

@@ -10,35 +10,35 @@ use serde::{Deserialize, Serialize};
 
 use crate::scenario::Scenario;
 
-/// A flow: topics of one cluster are copied into another.
+/// A MirrorMaker 2 flow, which replicates topics from one cluster to another.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mirror {
-    /// What is copied.
+    /// The source cluster.
     pub from: ClusterId,
-    /// Where the copies are, the workers' group and their positions too.
+    /// The target cluster, which also holds the workers' group and offsets.
     pub to: ClusterId,
-    /// Where its workers run; one for each entry.
+    /// Hosts of the workers, one entry per worker.
     pub workers: Vec<HostId>,
-    /// The options of all of them.
+    /// Configuration of all workers.
     pub config: MirrorConfig,
-    /// How far it may be behind.
+    /// Allowed replication lag.
     pub lag: LagBound,
-    /// Whether its workers stand by until somebody starts them.
+    /// Whether the workers are on standby until a `start` fault starts them.
     #[serde(default)]
     pub stands_by: bool,
 }
 
-/// How far a mirror may be behind before M-LAG-BOUNDED is broken.
+/// Replication lag above which a mirror violates M-LAG-BOUNDED.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LagBound {
-    /// Most acknowledged records that may be missing at the target.
+    /// Maximum number of acknowledged records missing from the target.
     pub records: Option<u64>,
-    /// For how long one may be missing there.
+    /// Maximum time that a record may be missing from the target.
     pub time: Option<Span>,
 }
 
 impl Mirror {
-    /// Whether copies have the names of what they are copies of.
+    /// Returns whether remote topics keep their source names.
     pub fn keeps_names(&self) -> bool {
         self.config.connect.keeps_names()
     }
@@ -74,13 +74,13 @@ impl Scenario {
         }
     }
 
-    /// The target's `min.insync.replicas`, if the copies have too few replicas ever to accept a write. Since 3.7.0 Kafka
-    /// caps the option at the replication factor (`Partition.effectiveMinIsr`).
+    /// Returns the target's `min.insync.replicas` if remote topics have too few replicas to ever accept a write. Since
+    /// 3.7.0, Kafka caps the property at the replication factor (`Partition.effectiveMinIsr`).
     pub(crate) fn unreachable_min_isr(&self, mirror: &Mirror) -> Option<u32> {
         self.seen_from(mirror.to).cluster.kafka.unreachable_min_isr(mirror.config.connect.replication_factor.into())
     }
 
-    /// What a flow copies, as the source calls it, and what the copies are called, both ascending.
+    /// Returns a flow's source partitions and their remote partitions, both in ascending order.
     pub fn mirrored(&self, mirror: &Mirror) -> (Vec<TopicPartition>, Vec<TopicPartition>) {
         let source = self.seen_from(mirror.from);
         let is_copied = |partition: &TopicPartition| mirror.config.connect.copies(&partition.topic.name());
@@ -93,23 +93,23 @@ impl Scenario {
         (partitions, copies)
     }
 
-    /// Consumer groups of the source whose positions a flow translates.
+    /// Returns the source consumer groups whose offsets a flow translates.
     pub fn groups_of_mirror(&self, mirror: &Mirror) -> Vec<Group> {
         let groups = self.seen_from(mirror.from).workload.groups();
         groups.into_iter().filter(|group| mirror.config.connect.translates(&group.0)).collect()
     }
 
-    /// What consumers of the cluster that the scenario is seen from read beside its own topics: where they stand by, the copies of
-    /// what others read at the source.
+    /// Returns the remote partitions that the current cluster's consumers read in addition to its own topics. This
+    /// applies if the clients of either end of a mirror are on standby.
     pub(crate) fn copies_to_read(&self) -> Vec<TopicPartition> {
         let stands_by = |cluster| self.seen_from(cluster).workload.stands_by;
-        // Clients that have been elsewhere read what was written there.
+        // After a failover or failback, clients read what was written in the other cluster.
         let into = self.mirrors.iter().filter(|mirror| mirror.to == self.cluster_id);
         let into = into.filter(|mirror| self.workload.stands_by || stands_by(mirror.from));
         into.flat_map(|mirror| self.mirrored(mirror).1).filter(|copy| !self.has_topic(copy.topic)).collect()
     }
 
-    /// Whether the workload of the cluster that the scenario is seen from has a topic.
+    /// Returns whether the current cluster's workload has this topic.
     fn has_topic(&self, topic: Topic) -> bool {
         topic.0 < self.workload.topics
     }
@@ -120,8 +120,8 @@ impl Scenario {
         format!("{}-{}", name(mirror.from), name(mirror.to))
     }
 
-    /// The topics that exist in the cluster that the scenario is seen from because others are mirrored into it: topic, partitions,
-    /// replicas. Among them are those that mirrors keep for themselves.
+    /// Returns (topic, partitions, replication factor) for each topic that mirrors create in the current cluster,
+    /// including their internal topics.
     pub fn topics_of_mirrors(&self) -> Vec<(Topic, u16, u16)> {
         let brokers = u16::try_from(self.cluster.kafka.brokers.len()).unwrap_or(u16::MAX);
         let factor = POSITIONS_FACTOR.min(brokers);

@@ -1,4 +1,4 @@
-//! Monitoring: one monitor a site at most, which scrapes the brokers' metrics over the network as Prometheus does.
+//! Monitoring: at most one monitor per site, which scrapes broker metrics over the network like Prometheus.
 
 use models::id::HostId;
 use models::time::Span;
@@ -7,16 +7,16 @@ use serde::{Deserialize, Serialize};
 use crate::scenario::Scenario;
 use crate::topology::SiteId;
 
-/// The monitors' settings. Scrapes cause no traffic: whether one succeeds follows from the rules in force and from the
-/// broker's state.
+/// Monitor settings. Scrapes send no packets: their success is derived from the active network faults and the broker's
+/// state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Monitoring {
-    /// `scrape_interval`: from a scrape of a broker to the next one.
+    /// `scrape_interval`: time between scrapes of a broker.
     pub interval: Span,
-    /// `scrape_timeout`: a broker that has not answered by then is not known. At most `interval`.
+    /// `scrape_timeout`: time after which a scrape fails. At most `interval`.
     pub timeout: Span,
-    /// Where the monitors run, one a site at most; `None` is the first host of each site without a broker, a controller
-    /// or a ZooKeeper server.
+    /// Monitor hosts, at most one per site. `None` uses each site's first host that runs no broker, controller or
+    /// ZooKeeper server.
     pub hosts: Option<Vec<HostId>>,
 }
 
@@ -27,7 +27,7 @@ impl Default for Monitoring {
 }
 
 impl Scenario {
-    /// The monitors: the site of each and its host.
+    /// Returns the site and host of each monitor.
     pub fn monitors(&self) -> Vec<(SiteId, HostId)> {
         let topology = &self.topology;
         let clusters = || self.others.iter().map(|other| &other.cluster).chain([&self.cluster]);

@@ -1,7 +1,7 @@
-//! The valid word nearest to one that is not valid.
+//! Spelling suggestions for invalid names.
 
-/// The candidate nearest to `word`, if one is near enough to be meant: at most a third of its letters differ, or it begins
-/// with it. Of several as near, one of the same letters is the likeliest: fingers swap them.
+/// Returns the candidate closest to `word`, provided that at most a third of its letters differ or it starts with
+/// `word`. Ties go to a candidate with the same letters, since transposition is the likeliest typo.
 pub(crate) fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let word = word.to_lowercase();
     let letters = |word: &str| {
@@ -24,7 +24,7 @@ pub(crate) fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a s
         .map(|(_, _, candidate)| candidate)
 }
 
-/// `; did you mean ...?` or nothing.
+/// Returns `; did you mean ...?`, or an empty string if nothing is close.
 pub fn hint<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> String {
     nearest(word, candidates).map_or_else(String::new, |word| format!("; did you mean `{word}`?"))
 }

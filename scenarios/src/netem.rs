@@ -1,4 +1,4 @@
-//! The fate of packets on one direction of a path, in netem's words.
+//! Link behaviour in one direction, in netem's terms.
 
 use models::random::{Purpose, Random};
 use models::time::Span;
@@ -6,14 +6,14 @@ use serde::{Deserialize, Serialize};
 
 use crate::units::{Share, say_span, show_rate};
 
-/// What one direction of a path does to packets. All zero is a perfect wire.
+/// Impairments of one direction of a path. The default is a perfect link.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Netem {
-    /// Added to each packet.
+    /// Delay added to each packet.
     pub delay: Span,
-    /// Half the range of a uniform delay, the standard deviation of the others.
+    /// Half the range of a uniform distribution, or the standard deviation of the others.
     pub jitter: Span,
-    /// How much a packet's delay follows that of the packet before.
+    /// Correlation between the delays of consecutive packets.
     pub correlation: Share,
     /// The shape of the jitter.
     pub distribution: Distribution,
@@ -21,46 +21,47 @@ pub struct Netem {
     pub loss: Loss,
     /// Packets that arrive twice.
     pub duplicate: Correlated,
-    /// Packets with a flipped bit: checksums turn them into losses.
+    /// Packets with a flipped bit, which fail their checksum and are dropped.
     pub corrupt: Correlated,
-    /// Packets that overtake; needs a delay.
+    /// Packets that overtake others; requires a delay.
     pub reorder: Correlated,
-    /// Every how many packets one may overtake; 0 and 1 mean each.
+    /// Only every `gap`th packet may be reordered; 0 and 1 mean every packet.
     pub gap: u32,
-    /// Bits a second; `None` is unlimited.
+    /// Bits per second; `None` is unlimited.
     pub rate: Option<u64>,
-    /// Bytes that the line adds to each packet, or takes off.
+    /// Link-layer overhead per packet in bytes; may be negative.
     pub overhead: i32,
-    /// Bytes of a cell: packets take whole cells of the line. 0 is no cells.
+    /// Link-layer cell size in bytes. Packets are padded to whole cells; 0 disables this.
     pub cell: u32,
     /// Packets held before new ones are dropped; `None` is unlimited.
     pub limit: Option<u32>,
-    /// Jitter does not make packets overtake one another.
+    /// Whether packets stay in order despite jitter.
     pub keep_order: bool,
     /// Packets leave only in slots.
     pub slot: Option<Slot>,
-    /// All hosts that send share it, as they do a line between sites. Otherwise each has one of its own, as on its interface.
+    /// Whether all sending hosts share the link, as between sites. Otherwise it applies to each host's interface
+    /// separately.
     #[serde(default)]
     pub shared: bool,
 }
 
-/// When packets may leave: slots as of a medium that is shared in turns.
+/// Transmission slots, as on a time-shared medium.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Slot {
-    /// The least time from one slot to the next.
+    /// Minimum interval between slots.
     pub min: Span,
-    /// The longest.
+    /// Maximum interval between slots.
     pub max: Span,
-    /// Packets of a slot; 0 is no bound.
+    /// Maximum packets per slot; 0 is unlimited.
     pub packets: u32,
-    /// Bytes of a slot; 0 is no bound.
+    /// Maximum bytes per slot; 0 is unlimited.
     pub bytes: u32,
 }
 
 /// The shape of jitter.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Distribution {
-    /// Evenly within `delay - jitter .. delay + jitter`, as netem without a table.
+    /// Uniform in `delay - jitter .. delay + jitter`, like netem without a table.
     #[default]
     Uniform,
     /// The table `normal`.
@@ -72,7 +73,7 @@ pub enum Distribution {
 }
 
 impl Distribution {
-    /// The words for them in scenario files.
+    /// Names in scenario files.
     pub const WORDS: &[(&str, Self)] = &[
         ("uniform", Self::Uniform),
         ("normal", Self::Normal),
@@ -80,29 +81,29 @@ impl Distribution {
         ("paretonormal", Self::ParetoNormal),
     ];
 
-    /// The word for it.
+    /// Returns the name in scenario files.
     pub fn word(self) -> &'static str {
         Self::WORDS.iter().find(|(_, distribution)| *distribution == self).map_or("", |(word, _)| word)
     }
 }
 
-/// A share of packets, each draw following the one before to some degree. Correlation changes the effective share.
+/// A share of packets, with correlation between consecutive samples. Correlation changes the effective share.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Correlated {
     /// The nominal share.
     pub share: Share,
-    /// The weight of the previous draw.
+    /// Weight of the previous sample.
     pub correlation: Share,
 }
 
 impl Correlated {
-    /// Independent draws.
+    /// Returns a share without correlation.
     pub const fn independent(share: Share) -> Self {
         Self { share, correlation: Share::NONE }
     }
 
-    /// The share of draws that are below the threshold in truth, to about a hundredth of a percent: each is an average of a fresh
-    /// word and the one before (`get_crandom`), so that they crowd in the middle and seldom reach a threshold far from 50 %.
+    /// Estimates the effective share to about 0.01%. Each sample is a weighted average of a fresh random value and the
+    /// previous sample (`get_crandom`), so samples cluster around the middle and rarely cross a threshold far from 50%.
     pub fn effective(self) -> Share {
         const DRAWS: u64 = 1 << 18;
         if self.correlation == Share::NONE {
@@ -130,7 +131,7 @@ impl Correlated {
     }
 }
 
-/// How packets are lost.
+/// A packet loss model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Loss {
     /// `loss random`.
@@ -168,18 +169,18 @@ impl Default for Loss {
 }
 
 impl Netem {
-    /// A wire with this one-way delay.
+    /// Returns a link with this one-way delay.
     pub fn delay(delay: Span) -> Self {
         Self { delay, ..Self::default() }
     }
 
-    /// A wire that loses this share of packets, independently.
+    /// Returns a link with this share of independent packet loss.
     pub fn loss(share: Share) -> Self {
         Self { loss: Loss::Random(Correlated::independent(share)), ..Self::default() }
     }
 
-    /// How packets are doubled in effect. tc sends no correlation for it unless something else is correlated too: alone it has no
-    /// effect on a host, nor here.
+    /// Returns the effective duplication setting. Like tc, this ignores its correlation unless another setting is also
+    /// correlated.
     pub fn duplicates(&self) -> Correlated {
         let loss = if let Loss::Random(loss) = self.loss { loss.correlation } else { Share::NONE };
         let others = [self.correlation, loss, self.corrupt.correlation, self.reorder.correlation];
@@ -187,7 +188,7 @@ impl Netem {
         if sent { self.duplicate } else { Correlated::independent(self.duplicate.share) }
     }
 
-    /// What it does, for people, such as `loss 5%, delay +80ms`.
+    /// Returns a description such as `loss 5%, delay +80ms`.
     pub fn text(&self) -> String {
         let mut parts = Vec::new();
         if self.delay != Span::ZERO || self.jitter != Span::ZERO {
@@ -219,12 +220,12 @@ impl Netem {
 }
 
 #[test]
-fn a_correlated_share_says_what_it_is_in_effect() {
+fn a_correlated_share_reports_its_effective_rate() {
     let of = |share, correlation| {
         let ppm = |percent: u32| Share::from_ppm(percent * 10_000);
         Correlated { share: ppm(share), correlation: ppm(correlation) }.effective().ppm()
     };
-    // What a model of the kernel's arithmetic found, and a real kernel.
+    // Expected ranges come from a model of the kernel's arithmetic and from a real kernel.
     for (share, correlation, expected) in
         [(10, 0, 100_000..=100_000), (10, 25, 16_500..=19_000), (30, 25, 230_000..=237_000), (1, 25, 0..=50)]
     {

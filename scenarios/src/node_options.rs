@@ -1,7 +1,7 @@
 //! Options of a KRaft cluster whose brokers and controllers are configured separately.
 //!
-//! An option counts only in the process that reads it ([`Reader`]). A scenario stores the effective values, so that invariants,
-//! reports and recommendations need not know where an option was set.
+//! An option only takes effect in the process that reads it ([`Reader`]). A scenario stores the effective values, so
+//! that invariants, reports and recommendations need not know where an option was set.
 
 use std::fmt;
 
@@ -104,7 +104,7 @@ impl Quorum {
     /// Sets a KRaft option on every node.
     ///
     /// # Errors
-    /// There is no such option, or it cannot have that value.
+    /// Fails if the option is unknown or the value is invalid.
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), OptionError> {
         self.config.set(name, value)?;
         self.broker_config.iter_mut().try_for_each(|config| config.set(name, value))?;

@@ -1,4 +1,4 @@
-//! A scenario: the argument of a run, beside the seed.
+//! The scenario, which together with a seed defines a run.
 
 use models::defect::{Defect, Defects};
 use models::id::ClusterId;
@@ -18,56 +18,56 @@ use crate::workload::Workload;
 use crate::yaml::{self, ScenarioError};
 use crate::{NotSimulated, library};
 
-/// What is there, what happens to it, and what is expected.
+/// A deployment, the faults to inject into it, and the expected results.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Scenario {
     /// One word, as in `sim run NAME`.
     pub name: String,
-    /// For people.
+    /// Human-readable description.
     pub description: String,
     /// Sites, hosts and paths.
     pub topology: Topology,
-    /// Which cluster `cluster`, `workload` and `expect` tell of: the first one, unless [`Scenario::seen_from`] chose another.
+    /// The current cluster, which `cluster`, `workload` and `expect` describe. It is the first one, unless
+    /// [`Scenario::seen_from`] selected another.
     #[serde(default)]
     pub cluster_id: ClusterId,
-    /// Its name; empty where it is the only one.
+    /// Name of the current cluster; empty if it is the only one.
     #[serde(default)]
     pub cluster_name: String,
     /// ZooKeeper and Kafka.
     pub cluster: Cluster,
     /// Topics and clients.
     pub workload: Workload,
-    /// The other clusters, ascending.
+    /// The other clusters, by ascending id.
     #[serde(default)]
     pub others: Vec<NamedCluster>,
-    /// What is copied from one cluster into another.
+    /// MirrorMaker flows between clusters.
     #[serde(default)]
     pub mirrors: Vec<Mirror>,
-    /// What follows when a process ends.
+    /// Restart policy for processes that exit.
     pub supervisor: Restart,
-    /// How long a process takes from its start until it does anything: the least and the greatest, drawn uniformly. It is
-    /// the time of a JVM to load, and adds to every start, the first included.
+    /// Range of the JVM start-up time, sampled uniformly. It delays every start, including the first.
     pub start_up: (Span, Span),
     /// Shortest and longest time from restarting a broker until it runs, for loading the JVM and the logs. It applies
     /// to brokers and combined KRaft nodes, unless `start_up` is longer. The first start is not affected, so the warm-up
     /// need not grow.
     #[serde(default)]
     pub broker_start_up: Option<(Span, Span)>,
-    /// The kernels' TCP.
+    /// Kernel TCP settings.
     pub tcp: Tcp,
-    /// Who watches.
+    /// Monitoring settings.
     pub monitoring: Monitoring,
-    /// How long what lasts.
+    /// Lengths of the run's phases.
     pub phases: Phases,
     /// Faults at fixed times.
     pub faults: Vec<Planned>,
-    /// What a seed draws further faults from.
+    /// Profile for generating additional random faults.
     pub chaos: Option<ChaosProfile>,
-    /// What the run should show of `cluster`.
+    /// Expectations for the current cluster.
     pub expect: Expect,
-    /// What an operator does when the faults are over.
+    /// Operator actions after the faults end.
     pub rollback: Rollback,
-    /// For a scenario about defects: what they bring about.
+    /// For a known-bug scenario, the violation that it reproduces.
     pub demonstrates: Option<Demonstration>,
     /// Settings of the real system that runs ignore although they could change the result.
     #[serde(default)]
@@ -77,58 +77,58 @@ pub struct Scenario {
 /// One of several clusters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NamedCluster {
-    /// Its position among all.
+    /// Its index among all clusters.
     pub id: ClusterId,
-    /// Its name, which its processes bear in front of their own: `east.broker1`.
+    /// Its name, which prefixes its process names: `east.broker1`.
     pub name: String,
     /// ZooKeeper and Kafka.
     pub cluster: Cluster,
     /// Its topics and clients.
     pub workload: Workload,
-    /// What a run should show of it.
+    /// Its expectations.
     pub expect: Expect,
 }
 
-/// A scenario's own defects break a law in it, and without them it breaks none.
+/// A claim that a scenario violates an invariant with its known bugs enabled, and none without them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Demonstration {
-    /// The law's name in the catalogue of invariants.
+    /// The invariant's id.
     pub law: String,
-    /// Seeds 0 up to this one, excluded, of which at least one breaks it.
+    /// At least one seed in `0..within` violates it.
     pub within: u32,
 }
 
 /// The supervisor's policy, as systemd's `Restart=` and `RestartSec=`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Restart {
-    /// The process starts again after this time.
+    /// The process restarts after this delay.
     After(Span),
     /// It stays down.
     Never,
 }
 
 impl Default for Restart {
-    /// `RestartSec` as the unit files of both systems are commonly written.
+    /// Uses a `RestartSec` that is typical of Kafka and ZooKeeper unit files.
     fn default() -> Self {
         Self::After(Span::from_secs(5))
     }
 }
 
-/// What sysctl sets, with Linux's defaults.
+/// Kernel TCP settings, with Linux's defaults.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tcp {
-    /// Least retransmission timeout on a measured connection.
+    /// Minimum retransmission timeout once the RTT has been measured.
     pub rto_min: Span,
-    /// Greatest retransmission timeout.
+    /// Maximum retransmission timeout.
     pub rto_max: Span,
-    /// Retransmission timeout before anything was measured, and of SYN.
+    /// Retransmission timeout for SYNs, and before the RTT has been measured.
     pub rto_initial: Span,
-    /// `tcp_retries2`: a connection is given up when it has retransmitted for as long as so many retransmissions take that
-    /// begin with 200 ms and end with [`Tcp::rto_max`].
+    /// `tcp_retries2`: a connection is aborted after retransmitting for the time that this many retransmissions take,
+    /// backing off from 200 ms to [`Tcp::rto_max`].
     pub retries2: u32,
     /// `tcp_syn_retries`: repeated SYNs before a connect fails.
     pub syn_retries: u32,
-    /// `tcp_syn_linear_timeouts`: timeouts of a SYN that do not double the next one (since Linux 6.5; 0 before).
+    /// `tcp_syn_linear_timeouts`: number of SYN timeouts before exponential backoff starts (since Linux 6.5; 0 before).
     pub syn_linear_timeouts: u32,
 }
 
@@ -148,13 +148,13 @@ impl Default for Tcp {
 /// The phases of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Phases {
-    /// From the start until faults may begin.
+    /// Time from the start until faults may begin.
     pub warm_up: Span,
     /// The fault phase.
     pub faults: Span,
-    /// How long every liveness law must have held for the quiet phase to end.
+    /// Time for which every liveness invariant must hold to end the recovery phase.
     pub quiet_hold: Span,
-    /// The deadline of the quiet phase; `None` leaves it to the liveness laws, which compute it from the settings.
+    /// Deadline of the recovery phase. With `None`, the liveness invariants derive it from the configuration.
     pub quiet_limit: Option<Span>,
     /// Whether each seed starts the brokers' periodic timers (ISR check, heartbeat, ZooKeeper ping, high watermark
     /// checkpoint) at a random point of their periods. If not, they count from the start-up, and all seeds detect a fault
@@ -175,7 +175,7 @@ impl Default for Phases {
     }
 }
 
-/// What an operator does at the beginning of the quiet phase.
+/// Operator actions at the start of the recovery phase.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rollback {
     /// Processes that are restarted, in this order.
@@ -183,18 +183,19 @@ pub struct Rollback {
 }
 
 impl Scenario {
-    /// Reads a scenario file. `file_name` is for messages only. Its `base`, if it has one, is of the library.
+    /// Parses a scenario file. `file_name` is used only in error messages. A `base` must be a library scenario.
     ///
     /// # Errors
-    /// Everything that is wrong with it, in the order of the lines.
+    /// Returns all errors, in line order.
     pub fn parse(file_name: &str, text: &str) -> Result<Self, Vec<ScenarioError>> {
         Self::parse_upon(file_name, text, &|name| library::find(name).map(|entry| entry.text.to_owned()))
     }
 
-    /// The same where a `base` may be elsewhere: `find` gives the text of the scenario of that name, or says why there is none.
+    /// Like [`Scenario::parse`], but resolves `base` with `find`, which returns the named scenario's text or an error
+    /// message.
     ///
     /// # Errors
-    /// As [`Scenario::parse`].
+    /// Same as [`Scenario::parse`].
     pub fn parse_upon(
         file_name: &str,
         text: &str,
@@ -208,7 +209,7 @@ impl Scenario {
         yaml::write(self)
     }
 
-    /// The same scenario with every defect repaired.
+    /// Returns a copy with all known bugs disabled.
     #[must_use]
     pub fn repaired(&self) -> Self {
         self.in_each_cluster(|scenario| {
@@ -217,7 +218,7 @@ impl Scenario {
         })
     }
 
-    /// The known defects that any of its clusters has.
+    /// Returns the known bugs enabled in any cluster.
     pub fn defects(&self) -> Defects {
         let own = |id| {
             let cluster = self.seen_from(id).cluster;
@@ -226,8 +227,8 @@ impl Scenario {
         self.cluster_ids().map(own).fold(Defects::NONE, Defects::union)
     }
 
-    /// The same scenario with this defect repaired, and all else as it is, what it implies included: what the switch makes of a
-    /// run.
+    /// Returns a copy with only this known bug disabled. Bugs that it implies stay enabled, which isolates its effect
+    /// on a run.
     #[must_use]
     pub fn repaired_of(&self, defect: Defect) -> Self {
         self.in_each_cluster(|scenario| {
@@ -242,20 +243,20 @@ impl Scenario {
         (low.max(self.start_up.0), high.max(self.start_up.1))
     }
 
-    /// Whether any of its clusters is in KRaft mode.
+    /// Returns whether any cluster is in KRaft mode.
     pub fn is_kraft(&self) -> bool {
         let mut clusters = self.others.iter().map(|other| &other.cluster).chain([&self.cluster]);
         clusters.any(|cluster| cluster.kafka.quorum.is_some())
     }
 
-    /// All clusters, in their order.
+    /// Iterates over the cluster ids in ascending order.
     pub fn cluster_ids(&self) -> impl Iterator<Item = ClusterId> + use<> {
         let mut ids: Vec<ClusterId> = self.others.iter().map(|other| other.id).chain([self.cluster_id]).collect();
         ids.sort_unstable();
         ids.into_iter()
     }
 
-    /// A cluster's name; `None` if it does not exist.
+    /// Returns a cluster's name, or `None` if it does not exist.
     pub fn name_of_cluster(&self, id: ClusterId) -> Option<&str> {
         if id == self.cluster_id {
             return Some(&self.cluster_name);
@@ -263,9 +264,9 @@ impl Scenario {
         self.others.iter().find(|other| other.id == id).map(|other| other.name.as_str())
     }
 
-    /// The same world as somebody in that cluster speaks of it: `cluster`, `workload` and `expect` are its own, and so is whatever a
-    /// fault names by `broker.id`, `myid` or role. A run is the same, from wherever its scenario is seen. Without change if there
-    /// is no such cluster.
+    /// Returns a copy with `id` as the current cluster. `cluster`, `workload` and `expect` then describe that cluster,
+    /// and so do fault targets given by `broker.id`, `myid` or role. The current cluster has no effect on a run. An
+    /// unknown `id` changes nothing.
     #[must_use]
     pub fn seen_from(&self, id: ClusterId) -> Self {
         let mut scenario = self.clone();
@@ -287,7 +288,7 @@ impl Scenario {
         self.others.insert(place, before);
     }
 
-    /// The scenario after `change`, made in each cluster in turn as `cluster` and `workload`.
+    /// Returns a copy with `change` applied once per cluster, with that cluster as the current one.
     #[must_use]
     pub fn in_each_cluster(&self, mut change: impl FnMut(&mut Self)) -> Self {
         let changed = self.try_in_each_cluster(|scenario| -> Result<(), std::convert::Infallible> {
@@ -297,10 +298,10 @@ impl Scenario {
         changed.unwrap_or_else(|never| match never {})
     }
 
-    /// The same where a change may be refused.
+    /// Like [`Scenario::in_each_cluster`], for a change that can fail.
     ///
     /// # Errors
-    /// The first refusal.
+    /// Returns the first error.
     pub fn try_in_each_cluster<E>(&self, mut change: impl FnMut(&mut Self) -> Result<(), E>) -> Result<Self, E> {
         let mut scenario = self.clone();
         for id in self.cluster_ids() {
@@ -311,7 +312,7 @@ impl Scenario {
         Ok(scenario)
     }
 
-    /// The processes, numbered and named. A pure function, so that everybody agrees on them.
+    /// Returns the numbered and named processes. This is a pure function, so all components agree on them.
     pub fn deployment(&self) -> Deployment {
         Deployment::of(self)
     }

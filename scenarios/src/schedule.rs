@@ -1,4 +1,4 @@
-//! What happens when: the faults of a scenario and those that a seed draws, as one list.
+//! The fault schedule: a scenario's explicit faults and its randomly generated ones, as one list.
 
 use models::id::{ClusterId, FaultId};
 use models::time::Span;
@@ -11,10 +11,10 @@ use crate::scenario::Scenario;
 /// Duration of a permanent fault (`for: forever`), which is never undone.
 pub const FOREVER: Span = Span::MAX;
 
-/// Faults by ascending beginning. A replay file holds this, never the profile that it was drawn from.
+/// Faults ordered by start time. A replay file stores this, never the profile that generated it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Schedule {
-    /// The faults. Their ids stay when one is removed.
+    /// The faults. Removing one does not change the ids of the others.
     pub faults: Vec<Timed>,
 }
 
@@ -25,29 +25,29 @@ pub struct Timed {
     pub id: FaultId,
     /// What the scenario calls it.
     pub name: Option<String>,
-    /// Beginning, since the end of the warm-up.
+    /// Start time, relative to the end of the warm-up.
     pub at: Span,
     /// Duration; [`FOREVER`] for a permanent fault.
     pub duration: Span,
-    /// What.
+    /// The fault.
     pub fault: Fault,
     /// The cluster whose brokers, ZooKeeper servers and roles it names.
     #[serde(default)]
     pub cluster: ClusterId,
 }
 
-/// A fault as a scenario writes it.
+/// A fault as specified in a scenario.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Planned {
-    /// What the scenario calls it.
+    /// Its name in the scenario.
     pub name: Option<String>,
-    /// Beginning, since the end of the warm-up.
+    /// Start time, relative to the end of the warm-up.
     pub at: Span,
     /// Duration; [`FOREVER`] for a permanent fault.
     pub duration: Span,
-    /// What. Where the seed has a choice, one of the possibilities.
+    /// The fault. If `choice` is set, this is one of the possible outcomes.
     pub fault: Fault,
-    /// What the seed decides.
+    /// The part that the seed decides.
     pub choice: Option<Choice>,
     /// The cluster whose brokers, ZooKeeper servers and roles it names.
     #[serde(default)]
@@ -55,7 +55,7 @@ pub struct Planned {
 }
 
 impl Planned {
-    /// A fault without a name, in which nothing is left to the seed.
+    /// Creates an unnamed fault without random choices.
     pub fn new(at: Span, duration: Span, fault: Fault) -> Self {
         Self { name: None, at, duration, fault, choice: None, cluster: ClusterId::default() }
     }
@@ -80,7 +80,7 @@ impl Planned {
         if self.is_permanent() { self.at } else { self.end() }
     }
 
-    /// Whether it names somebody by what only a cluster knows: `broker.id`, `myid` or a role.
+    /// Returns whether the fault's targets are relative to a cluster: by `broker.id`, `myid` or role.
     pub fn names_by_cluster(&self) -> bool {
         let is_own = |process: &ProcessSelector| !matches!(process, ProcessSelector::Process(_));
         let chosen = match &self.choice {
@@ -113,12 +113,12 @@ impl Timed {
         if self.is_permanent() { self.at } else { self.end() }
     }
 
-    /// The same as an entry of a scenario, without its name.
+    /// Converts the fault to an unnamed scenario entry.
     pub fn planned(&self) -> Planned {
         Planned { cluster: self.cluster, ..Planned::new(self.at, self.duration, self.fault.clone()) }
     }
 
-    /// What it does, after the name that the scenario gives it: `wan: cut london <-> frankfurt`.
+    /// Returns the fault's description, prefixed with its name if it has one: `wan: cut london <-> frankfurt`.
     pub fn text(&self, scenario: &Scenario) -> String {
         let text = match scenario.cluster_id == self.cluster {
             true => self.fault.text(scenario),
@@ -129,7 +129,7 @@ impl Timed {
 }
 
 impl Schedule {
-    /// The scenario's own faults and those that its chaos profile draws from `seed`.
+    /// Builds the schedule for `seed` from the scenario's explicit faults and its chaos profile.
     pub fn draw(scenario: &Scenario, seed: u64) -> Self {
         let own = (0..).zip(&scenario.faults);
         let mut planned: Vec<Planned> =
@@ -140,8 +140,7 @@ impl Schedule {
         Self::new(planned)
     }
 
-    /// Numbers the faults in the order of their beginnings; those that begin together stay in the order given. Nothing is
-    /// left to a seed any more.
+    /// Numbers the faults by start time, keeping the given order for ties. Random choices must already be resolved.
     pub fn new(mut planned: Vec<Planned>) -> Self {
         planned.sort_by_key(|fault| fault.at);
         let number = |(index, Planned { name, at, duration, fault, cluster, .. })| Timed {
@@ -155,7 +154,7 @@ impl Schedule {
         Self { faults: planned.into_iter().enumerate().map(number).collect() }
     }
 
-    /// The scenario with exactly these faults and nothing left to draw: as a file it says what happens.
+    /// Returns the scenario with exactly these faults and no chaos profile, so that its file lists every fault.
     #[must_use]
     pub fn written_into(&self, scenario: &Scenario) -> Scenario {
         let planned = |timed: &Timed| Planned { name: timed.name.clone(), ..timed.planned() };

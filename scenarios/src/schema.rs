@@ -1,8 +1,8 @@
-//! The JSON Schema of scenario files: editors complete words with it and underline what is wrong.
+//! The JSON Schema of scenario files, for completion and validation in editors.
 //!
-//! Faults come from [`Kind::ALL`], options, laws, defects and expectations from the tables that the reader uses; only how the other sections
-//! are built is said here. A schema knows the form of a value, not the scenario: that a host is there, or a phase long enough,
-//! `sim scenarios check` says.
+//! Faults come from [`Kind::ALL`]. Options, invariants, known bugs and expectations come from the parser's tables. Only
+//! the remaining sections are defined here. The schema checks the form of values; `sim scenarios check` checks their
+//! meaning, such as whether a host exists or a phase is long enough.
 
 mod faults;
 mod values;
@@ -22,11 +22,11 @@ use crate::fault::{Kind, Value};
 use crate::library;
 use values::{bound, choice, each, list, object, range, span, text, whole, yes_or_no};
 
-/// The schema, of draft 2020-12.
+/// Returns the schema (draft 2020-12).
 pub fn schema() -> Json {
     let mut schema = object([
         ("name", text("One word of lower-case letters, digits and `-`")),
-        ("description", text("Text for people")),
+        ("description", text("Human-readable description")),
         ("base", base()),
         ("topology", topology()),
         ("cluster", object([("zookeeper", definition("zookeeper")), ("kafka", definition("kafka"))])),
@@ -38,7 +38,7 @@ pub fn schema() -> Json {
         (
             "supervisor",
             object([
-                ("restart", text("`never`, or how long after its end a process starts again")),
+                ("restart", text("`never`, or the delay before a process that exited is restarted")),
                 ("start_up", range(Value::Span)),
                 ("broker_start_up", range(Value::Span)),
             ]),
@@ -56,11 +56,11 @@ pub fn schema() -> Json {
         ),
         ("schedule", object([("faults", list(definition("fault"))), ("chaos", chaos())])),
         ("rollback", object([("restart", list(text("A process")))])),
-        ("not_simulated", each(text("The feature that this setting switches on in the real system"))),
+        ("not_simulated", each(text("The feature that this setting enables in the real system"))),
         ("demonstrates", object([("law", choice(laws())), ("within", whole())])),
     ]);
     schema["$schema"] = json!("https://json-schema.org/draft/2020-12/schema");
-    schema["title"] = json!("A scenario of Faultline");
+    schema["title"] = json!("Faultline scenario");
     schema["type"] = json!("object");
     schema["anyOf"] = json!([{"required": ["topology"]}, {"required": ["base"]}]);
     schema["$defs"] = json!({
@@ -85,10 +85,10 @@ fn definition(name: &str) -> Json {
 
 fn base() -> Json {
     let names: Vec<&str> = library::list().iter().chain(library::defects()).map(|entry| entry.name).collect();
-    json!({"description": "A built-in scenario or a file; this one says only what differs", "anyOf": [{"enum": names}, {"type": "string"}]})
+    json!({"description": "A built-in scenario or file to inherit from; specify only the differences", "anyOf": [{"enum": names}, {"type": "string"}]})
 }
 
-/// What a link does to packets: the fields of `impair`, but for what only a fault can be.
+/// Returns the fields of a link: those of `impair`, except the fault-only `shared`.
 fn netem() -> Vec<(&'static str, Json)> {
     let params = Kind::named("impair").map_or(&[][..], |kind| kind.params);
     params.iter().filter(|param| param.name != "shared").map(|param| (param.name, param.value.schema())).collect()
@@ -127,7 +127,7 @@ fn one_of_several() -> Json {
     object(["zookeeper", "kafka", "workload", "expect"].map(|name| (name, definition(name))))
 }
 
-/// `host: NAME` among other fields, or the name alone.
+/// Accepts either a mapping with `host: NAME` or just the name.
 fn on_host<const N: usize>(more: [(&'static str, Json); N]) -> Json {
     let fields = [("host", text("A host"))].into_iter().chain(more);
     json!({"anyOf": [text("A host"), object(fields)]})
@@ -166,7 +166,7 @@ fn defects(system: System) -> Json {
     list(choice(Defect::ALL.iter().filter(|defect| defect.facts().system == system).map(|defect| defect.word())))
 }
 
-/// Options by their real names. The editor shows the default.
+/// Returns the schema of options under their real names, with each default as the description.
 fn options(table: impl IntoIterator<Item = OptionInfo>) -> Json {
     named_options(table.into_iter().map(|option| (option.name.to_owned(), option.default)))
 }
@@ -233,7 +233,7 @@ fn expect() -> Json {
     let levels = Level::WORDS.iter().map(|(word, level)| (*word, bound(level.unit())));
     let when = ["at", "from", "until", "over", "for"].map(|word| (word, span()));
     let severities = choice(Severity::WORDS.iter().map(|(word, _)| *word));
-    let own = [("name", text("What the check is called")), ("severity", severities)];
+    let own = [("name", text("The name of the check")), ("severity", severities)];
     let check = object(gauges.iter().cloned().chain(levels).chain(totals.iter().cloned()).chain(when).chain(own));
     let moments = ["steady_state", "throughout", "at_end"].map(|moment| (moment, object(gauges.iter().cloned())));
     let others = [("permitted_losses", whole()), ("known_breaches", list(choice(laws()))), ("checks", list(check))];

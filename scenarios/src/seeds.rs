@@ -1,34 +1,33 @@
-//! The seeds of a run: one for its start-up, one for what follows.
+//! The seeds of a run: one for the warm-up and one for the rest.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// Which streams of chance a run draws from. Runs that differ only in `faults` have the same start-up event by event, so that
-/// it can be run once and forked.
+/// The seeds of a run's RNG streams. Runs that differ only in `faults` have identical warm-ups, so the warm-up can be
+/// run once and forked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Seeds {
     /// Keys all streams from the beginning.
     pub start_up: u64,
-    /// Keys all streams anew from the end of the warm-up on, unless it equals `start_up`; then they just go on. The schedule
-    /// is drawn from it.
+    /// Generates the schedule, and reseeds all streams at the end of the warm-up unless it equals `start_up`.
     pub faults: u64,
 }
 
 impl From<u64> for Seeds {
-    /// One seed for the whole run.
+    /// Uses one seed for the whole run.
     fn from(seed: u64) -> Self {
         Self { start_up: seed, faults: seed }
     }
 }
 
 impl Seeds {
-    /// The seed with which the streams begin anew at the end of the warm-up, if they do.
+    /// Returns the seed that the streams are reseeded with after the warm-up, if any.
     pub fn rekeyed(self) -> Option<u64> {
         (self.faults != self.start_up).then_some(self.faults)
     }
 
-    /// The flags of `sim run` that give these seeds.
+    /// Returns the `sim run` flags for these seeds.
     pub fn flags(self) -> String {
         match self.rekeyed() {
             None => format!("--seed {}", self.faults),

@@ -1,4 +1,4 @@
-//! When and whom the faults of a schedule hit.
+//! Time window and targets shared by the faults of a schedule.
 
 use models::id::BrokerId;
 use models::random::{Purpose, Random};
@@ -8,20 +8,20 @@ use super::ChaosProfile;
 use crate::fault::ProcessSelector;
 use crate::scenario::Scenario;
 
-/// The stream of what all faults of a schedule have in common: no fault has that number.
+/// RNG stream for the shared choices. No fault has this number.
 const STREAM: u64 = u64::MAX;
 
-/// What all faults of a schedule have in common.
+/// Choices shared by all faults of a schedule.
 pub(super) struct Aim<'a> {
     scenario: &'a Scenario,
-    /// Beginning and length of the time that they begin in.
+    /// Start and length of the window in which faults start.
     pub(super) stretch: (Span, Span),
-    /// Whom they hit; everybody if there is none.
+    /// Processes to target; empty means any.
     victims: Vec<ProcessSelector>,
 }
 
 impl<'a> Aim<'a> {
-    /// That of `seed`.
+    /// Generates the shared choices for `seed`.
     pub(super) fn draw(profile: &ChaosProfile, scenario: &'a Scenario, seed: u64) -> Self {
         let mut random = Random::new(seed, Purpose::Schedule, STREAM);
         let phase = scenario.phases.faults;
@@ -37,7 +37,7 @@ impl<'a> Aim<'a> {
         Self { scenario, stretch, victims }
     }
 
-    /// Whom to hit: the leaders more often than chance would have it, brokers more often than those who keep the metadata.
+    /// Picks a server, biased towards leaders, and towards brokers over metadata servers.
     pub(super) fn server(&self, random: &mut Random) -> ProcessSelector {
         if !self.victims.is_empty() {
             return *random.pick(&self.victims);
@@ -51,7 +51,7 @@ impl<'a> Aim<'a> {
         }
     }
 
-    /// A broker: one by its role as often as by its id.
+    /// Picks a broker, by role or by id with equal probability.
     pub(super) fn broker(&self, random: &mut Random) -> ProcessSelector {
         let is_broker = |victim: &&ProcessSelector| !self.scenario.is_in_ensemble(**victim);
         let victims: Vec<ProcessSelector> = self.victims.iter().filter(is_broker).copied().collect();
@@ -65,7 +65,8 @@ impl<'a> Aim<'a> {
         }
     }
 
-    /// The broker whose loss hurts most: the controller. In KRaft mode that is no broker, and whoever leads a partition is hit instead.
+    /// Returns the broker whose loss hurts most: the controller, or in KRaft mode, where it is not a broker, a
+    /// partition leader.
     fn busiest(&self, random: &mut Random) -> ProcessSelector {
         if self.scenario.cluster.kafka.quorum.is_none() {
             return ProcessSelector::Controller;
@@ -74,7 +75,7 @@ impl<'a> Aim<'a> {
         ProcessSelector::LeaderOf(*random.pick(&partitions))
     }
 
-    /// Another one of few victims, if there is one.
+    /// Picks a different victim, if there is one.
     pub(super) fn other_than(&self, victim: ProcessSelector, random: &mut Random) -> Option<ProcessSelector> {
         let others: Vec<ProcessSelector> = self.victims.iter().filter(|other| **other != victim).copied().collect();
         (!others.is_empty()).then(|| *random.pick(&others))
@@ -85,7 +86,7 @@ fn ids(scenario: &Scenario) -> Vec<BrokerId> {
     scenario.cluster.kafka.brokers.iter().map(|broker| broker.id).collect()
 }
 
-/// One of few victims. Who leads a partition is worth more than a broker by its id: what it leads moves.
+/// Picks a victim. Targeting a partition leader is more useful than a broker id, because leadership moves.
 fn victim(scenario: &Scenario, random: &mut Random) -> ProcessSelector {
     let (brokers, ensemble) = (ids(scenario), scenario.ensemble());
     let partitions: Vec<_> = scenario.workload.all_partitions().collect();

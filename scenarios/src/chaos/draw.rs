@@ -1,4 +1,4 @@
-//! One draw for each kind: this is the only place that knows how a kind becomes a fault.
+//! Turns a [`ChaosKind`] into concrete faults with random parameters.
 
 use models::random::Random;
 use models::time::Span;
@@ -17,38 +17,38 @@ use crate::schedule::Planned;
 use crate::topology::SiteId;
 use crate::units::Share;
 
-/// How long a flapping route is cut, and sound, at a time.
+/// Length of each down and up period of a flapping route.
 const FLAP: (Span, Span) = (Span::from_ms(50), Span::from_secs(15));
-/// The same for a host: also longer than sessions last.
+/// The same for a host; can exceed session timeouts.
 const HOST_FLAP: (Span, Span) = (Span::from_ms(50), Span::from_secs(40));
-/// How long a service may take to end before systemd kills it.
+/// Shutdown grace period before systemd kills a service.
 const GRACE: (Span, Span) = (Span::from_secs(1), Span::from_secs(90));
-/// Bits a second of a narrow WAN: from a modem's to half of a good line's.
+/// Bandwidth of a limited WAN link in bits per second: from a modem to half of a good link.
 const RATE: (u64, u64) = (64_000, 50_000_000);
-/// Bytes that a full disk has left: some to begin with, so that a write may come through in parts.
+/// Free bytes on a full disk. Never zero, so that partial writes occur.
 const LEAVE: (u64, u64) = (1, 10_000_000);
-/// How far a wall clock jumps: from what NTP corrects by stepping to a wrong time zone.
+/// Size of a wall-clock jump: from an NTP step to a wrong time zone.
 const JUMP: (Span, Span) = (Span::from_ms(130), Span::from_secs(12 * 3600));
-/// Between two jumps of a clock that jumps to and fro.
+/// Interval between the jumps of a strobing clock.
 const STROBE: (Span, Span) = (Span::from_ms(200), Span::from_secs(10));
-/// Parts per million of a bad clock: from a poor crystal to a virtual machine that is starved.
+/// Clock drift in parts per million: from a poor crystal to a starved virtual machine.
 const DRIFT: (u64, u64) = (100, 50_000);
-/// Pauses of a garbage collector that cannot keep up.
+/// Length of the pauses of an overloaded garbage collector.
 const GC: (Span, Span) = (Span::from_ms(200), Span::from_secs(20));
-/// What an input costs a starved process.
+/// Processing time per input of a CPU-starved process.
 const CPU: (Span, Span) = (Span::from_us(100), Span::from_ms(50));
-/// From one turn of a shared medium to the next.
+/// Interval between transmission slots on a shared medium.
 const SLOT: (Span, Span) = (Span::from_ms(1), Span::from_ms(500));
-/// Bytes a second, and requests, of a disk behind a quota.
+/// Bytes and requests per second of a throttled disk.
 const DISK_RATE: (u64, u64) = (20_000, 50_000_000);
 const IOPS: (u64, u64) = (5, 500);
 
-/// How long something without duration lasts.
+/// Duration given to instantaneous faults.
 pub(super) const MOMENT: Span = Span::from_ms(1);
 
 impl ChaosProfile {
-    /// What `kind` comes to at that time for so long: one fault, or one for each machine that fails with the others. The order of
-    /// the draws is part of every schedule.
+    /// Generates the faults for `kind` with the given start and duration: usually one, or one per machine if several
+    /// fail together. Changing the order of RNG calls changes every schedule.
     pub(super) fn draw_kind(
         &self,
         kind: ChaosKind,
@@ -162,7 +162,8 @@ impl ChaosProfile {
             ChaosKind::AuthFailed => Fault::AuthFailed { process: aim.broker(random) },
             ChaosKind::DeleteController => Fault::DeleteController,
             ChaosKind::DamageIndexes => Fault::DamageIndexes { process: aim.broker(random) },
-            // Raft rests on the disks of its voters: what a cluster does that forgets its metadata says nothing about Kafka.
+            // Raft assumes that voters keep their disks, so a cluster that loses its metadata reveals nothing about
+            // Kafka.
             ChaosKind::LoseDisk if scenario.cluster.kafka.quorum.is_some() => {
                 Fault::LoseDisk { process: aim.broker(random) }
             }
@@ -215,25 +216,25 @@ impl ChaosProfile {
         vec![Planned::new(at, duration, fault)]
     }
 
-    /// Packets of the route come late.
+    /// Adds a random delay to a route.
     fn slow(&self, route: Route, random: &mut Random) -> Fault {
         Fault::Impair { route, netem: Netem::delay(log_span(self.delay, random)) }
     }
 
-    /// Some of the packets.
+    /// Picks a random share of packets.
     fn some(&self, random: &mut Random) -> Correlated {
         Correlated::independent(share(self.loss, random))
     }
 }
 
-/// A worker of a mirror, if there is one.
+/// Picks a MirrorMaker worker, if there is one.
 fn worker(scenario: &Scenario, random: &mut Random) -> Option<Process> {
     let mut processes = scenario.deployment().processes;
     processes.retain(|process| matches!(process.kind, ProcessKind::Mirror { .. }));
     (!processes.is_empty()).then(|| random.pick(&processes).clone())
 }
 
-/// The process of a controller, and whether it votes at first.
+/// Picks a controller, and returns whether it is an initial voter.
 fn controller(scenario: &Scenario, random: &mut Random) -> Option<(ProcessSelector, bool)> {
     let controllers: Vec<_> = scenario.deployment().controllers().collect();
     let (node, process) = *controllers.get(random.below(controllers.len().max(1) as u64) as usize)?;
@@ -241,7 +242,7 @@ fn controller(scenario: &Scenario, random: &mut Random) -> Option<(ProcessSelect
     Some((ProcessSelector::Process(process), initial.is_some_and(|initial| initial.contains(&node))))
 }
 
-/// A vote is taken away and comes back, or the other way round.
+/// Removes a voter and adds it back later, or the reverse.
 fn change_voters(scenario: &Scenario, (at, duration): (Span, Span), random: &mut Random) -> Vec<Planned> {
     let Some((process, votes)) = controller(scenario, random) else { return Vec::new() };
     let (add, remove) = (Fault::AddController { process }, Fault::RemoveController { process });
@@ -249,7 +250,7 @@ fn change_voters(scenario: &Scenario, (at, duration): (Span, Span), random: &mut
     vec![Planned::new(at, Span::ZERO, first), Planned::new(at + duration, Span::ZERO, second)]
 }
 
-/// The log is to tell who votes, and then it does: somebody votes no longer for a while.
+/// Upgrades `kraft.version` to a dynamic quorum, then removes a voter and adds it back.
 fn upgrade_kraft_version(scenario: &Scenario, (at, duration): (Span, Span), random: &mut Random) -> Vec<Planned> {
     let Some((process, _)) = controller(scenario, random) else { return Vec::new() };
     let third = Span::from_ms((duration / 3).as_ms().max(1));
@@ -260,7 +261,7 @@ fn upgrade_kraft_version(scenario: &Scenario, (at, duration): (Span, Span), rand
     ]
 }
 
-/// The old self of a controller votes no longer, and the new one does when it has had some time to catch up.
+/// Wipes a controller's disk, removes its old voter identity, and adds the new one after time to catch up.
 fn replace_controller(scenario: &Scenario, (at, duration): (Span, Span), random: &mut Random) -> Vec<Planned> {
     let Some((process, _)) = controller(scenario, random) else { return Vec::new() };
     let third = Span::from_ms((duration / 3).as_ms().max(1));
@@ -271,7 +272,7 @@ fn replace_controller(scenario: &Scenario, (at, duration): (Span, Span), random:
     ]
 }
 
-/// All servers of a site lose power.
+/// Cuts power to all servers of a site.
 fn site_crash(scenario: &Scenario, (at, duration): (Span, Span), random: &mut Random) -> Vec<Planned> {
     let site = *random.pick(&scenario.topology.site_ids().collect::<Vec<_>>());
     let servers = server_hosts(scenario);
@@ -284,10 +285,10 @@ fn site_crash(scenario: &Scenario, (at, duration): (Span, Span), random: &mut Ra
     hosts.into_iter().map(|host| Planned::new(at, duration, crash(host))).collect()
 }
 
-/// One broker after the other.
+/// Restarts the brokers one after another.
 fn rolling_restart(scenario: &Scenario, (at, duration): (Span, Span)) -> Vec<Planned> {
     let brokers = &scenario.cluster.kafka.brokers;
-    // Whole milliseconds, as all times are.
+    // All times are whole milliseconds.
     let every = Span::from_ms((duration / brokers.len().max(1) as u64).as_ms().max(1));
     let restart = |id| Fault::Restart { process: ProcessSelector::Broker(id), grace: every, delay: Span::ZERO };
     let one = |(number, id)| Planned::new(at + every * number, every, restart(id));
@@ -295,16 +296,16 @@ fn rolling_restart(scenario: &Scenario, (at, duration): (Span, Span)) -> Vec<Pla
     ids.map(one).filter(|planned| planned.at + planned.duration <= scenario.phases.faults).collect()
 }
 
-/// Packets come late, and mostly not all by the same time.
+/// Picks a delay, usually with jitter.
 fn jittered(delay: (Span, Span), random: &mut Random) -> Netem {
     let delay = log_span(delay, random);
     let jitter = Span::from_us((delay.as_ns() / 1_000) * random.below(3) / 4);
-    // Without jitter there is nothing to be distributed.
+    // A distribution only applies to jitter.
     let distribution = if jitter == Span::ZERO { Distribution::Uniform } else { Distribution::Normal };
     Netem { jitter, distribution, ..Netem::delay(delay) }
 }
 
-/// Good until a burst of 4 to 100 packets begins, in which all but a few are lost.
+/// Picks burst loss: bursts of 4 to 100 packets, nearly all of which are lost.
 fn bursts(random: &mut Random) -> Netem {
     let p = Share::from_ppm(random.within(1, 20) as u32 * 1_000);
     let r = Share::from_ppm(random.within(1, 25) as u32 * 10_000);
@@ -317,7 +318,7 @@ fn slot(random: &mut Random) -> Slot {
     Slot { min: a.min(b), max: a.max(b), packets: random.within(1, 64) as u32, bytes: 0 }
 }
 
-/// How far a clock jumps, in nanoseconds.
+/// Picks a clock jump in nanoseconds.
 fn jump(random: &mut Random) -> i64 {
     log_span(JUMP, random).as_ms() as i64 * 1_000_000 * sign(random)
 }
@@ -326,12 +327,12 @@ fn sign(random: &mut Random) -> i64 {
     if random.chance(1, 2) { 1 } else { -1 }
 }
 
-/// What a power loss leaves of what was not synced: mostly a part.
+/// Picks the effect of a power loss on unsynced data; a torn write is the most likely.
 pub(super) fn unsynced(random: &mut Random) -> Unsynced {
     [Unsynced::Torn, Unsynced::Lose, Unsynced::Keep][random.weighted(&[2, 1, 1])]
 }
 
-/// The hosts of all servers, split in one of these ways that so many hosts can be split in.
+/// Partitions the server hosts, using one of the shapes that there are enough hosts for.
 fn split(shapes: &[Shape], scenario: &Scenario, random: &mut Random) -> Fault {
     let hosts = server_hosts(scenario);
     let possible: Vec<Shape> = shapes.iter().copied().filter(|shape| shape.least_hosts() <= hosts.len()).collect();
@@ -339,7 +340,7 @@ fn split(shapes: &[Shape], scenario: &Scenario, random: &mut Random) -> Fault {
     shape.split(&hosts, Mode::Silent, scenario, random)
 }
 
-/// Whole tenths of a percent, but never below the least.
+/// Picks a share, rounded down to 0.1% but not below `low`.
 fn share((low, high): (Share, Share), random: &mut Random) -> Share {
     let ppm = random.within(low.ppm().into(), high.ppm().into()) as u32;
     Share::from_ppm((ppm / 1_000 * 1_000).max(low.ppm()))
@@ -353,17 +354,17 @@ pub(super) fn log_span((low, high): (Span, Span), random: &mut Random) -> Span {
     Span::from_ns((drawn / STEP * STEP).max(low))
 }
 
-/// Two different sites, three times in four both ways.
+/// Picks a route between two sites, bidirectional three times in four.
 fn mostly_both_ways(scenario: &Scenario, random: &mut Random) -> Route {
     let both_ways = random.chance(3, 4);
     wan(scenario, both_ways, random)
 }
 
-/// Two different sites; with only one, the hosts of the site against all others, which is nobody.
+/// Picks a route between two sites. With only one site, the route matches nothing.
 fn wan(scenario: &Scenario, both_ways: bool, random: &mut Random) -> Route {
     let mut sites: Vec<SiteId> = scenario.topology.site_ids().collect();
     random.shuffle(&mut sites);
-    // A cut both ways reads the same from either end: keep the order of the file.
+    // A bidirectional route is symmetric, so keep the file's site order.
     if both_ways && sites.len() > 1 && sites[0] > sites[1] {
         sites.swap(0, 1);
     }
@@ -371,7 +372,7 @@ fn wan(scenario: &Scenario, both_ways: bool, random: &mut Random) -> Route {
     Route { from: place(0), to: place(1), both_ways, ..Route::default() }
 }
 
-/// One server's host against the hosts of all other servers. Clients still reach it: that makes a zombie.
+/// Picks a route between one server's host and all other servers. Clients can still reach it, which creates a zombie.
 fn isolation(scenario: &Scenario, aim: &Aim<'_>, random: &mut Random) -> Route {
     let victim = aim.server(random);
     let place = |host| Place::Host(HostSelector::Host(host));
@@ -383,28 +384,28 @@ fn isolation(scenario: &Scenario, aim: &Aim<'_>, random: &mut Random) -> Route {
     }
 }
 
-/// One server's host against that of another: no majority is lost, but they cannot talk.
+/// Picks a route between the hosts of two servers, so that no majority is lost.
 fn pair(scenario: &Scenario, aim: &Aim<'_>, random: &mut Random) -> Route {
     let process = aim.server(random);
     let victim = HostSelector::Of(process);
     let own = victim.fixed(&scenario.deployment());
     let mut peers = server_hosts(scenario);
     peers.retain(|host| Some(*host) != own);
-    // A single server has no peer; then it is cut from nobody.
+    // A single server has no peer, so the route matches nothing.
     let peer = peers.get(random.below(peers.len().max(1) as u64) as usize).map(|host| HostSelector::Host(*host));
     let peer = aim.other_than(process, random).map(HostSelector::Of).or(peer);
     let (from, to) = (Place::Host(victim), Place::Host(peer.unwrap_or(victim)));
     if random.chance(2, 3) { Route::between(from, to) } else { Route::one_way(from, to) }
 }
 
-/// A broker's host and those of all ZooKeeper servers, or of all controllers.
+/// Picks a route between a broker's host and all ZooKeeper servers or controllers.
 fn to_ensemble(scenario: &Scenario, aim: &Aim<'_>, random: &mut Random) -> Route {
     let broker = Place::Host(HostSelector::Of(aim.broker(random)));
     let ensemble = scenario.ensemble().into_iter().map(|member| Place::Host(HostSelector::Host(member.host)));
     some_ways(vec![broker], ensemble.collect(), random)
 }
 
-/// The hosts without servers, which is where clients run, and a broker's.
+/// Picks a route between a broker's host and the client hosts (those without servers).
 fn to_clients(scenario: &Scenario, aim: &Aim<'_>, random: &mut Random) -> Route {
     let broker = Place::Host(HostSelector::Of(aim.broker(random)));
     let servers = server_hosts(scenario);
@@ -412,15 +413,15 @@ fn to_clients(scenario: &Scenario, aim: &Aim<'_>, random: &mut Random) -> Route 
     some_ways(clients.map(|host| Place::Host(HostSelector::Host(host))).collect(), vec![broker], random)
 }
 
-/// Both ways, or one of them.
+/// Builds a route that is bidirectional or has a random direction.
 fn some_ways(from: Vec<Place>, to: Vec<Place>, random: &mut Random) -> Route {
     let both_ways = random.chance(1, 2);
     let (from, to) = if !both_ways && random.chance(1, 2) { (to, from) } else { (from, to) };
     Route { from, to, both_ways, ..Route::default() }
 }
 
-/// The connections of a host reset up to eight times, evenly over the time given: all of them, or a broker's to those who keep
-/// the metadata.
+/// Resets a host's connections up to eight times, evenly spaced: either those to all servers, or a broker's connections
+/// to the metadata servers.
 fn resets(scenario: &Scenario, aim: &Aim<'_>, (at, duration): (Span, Span), random: &mut Random) -> Vec<Planned> {
     let route = if random.chance(1, 2) && scenario.cluster.has_kafka() {
         Route { both_ways: true, ..to_ensemble(scenario, aim, random) }

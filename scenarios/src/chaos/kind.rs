@@ -1,4 +1,4 @@
-//! What a seed can draw, what it needs, and how often each world of a swarm draws it.
+//! Kinds of random faults, their prerequisites, and their weights in generated cluster configurations.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::scenario::Scenario;
 
-/// What has to be there for a kind of fault.
+/// Prerequisite of a fault kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Needs {
     /// Servers of any kind, which every scenario has.
@@ -15,60 +15,61 @@ pub enum Needs {
     Sites,
     /// Brokers.
     Kafka,
-    /// Brokers, and a ZooKeeper that they rest on.
+    /// Brokers in ZooKeeper mode.
     ZooKeeper,
     /// A mirror.
     Mirrors,
-    /// Disks that the cluster's metadata do not rest on, or ZooKeeper, which may forget.
+    /// Broker disks that hold no KRaft voter state, or ZooKeeper mode, where any server may lose its disk.
     Disks,
-    /// Controllers whose votes can be taken and given.
+    /// A dynamic KRaft quorum.
     Voters,
-    /// Controllers whose votes can be made such that they can be taken and given.
+    /// A static KRaft quorum that can be upgraded to a dynamic one.
     Upgrade,
 }
 
-/// Kinds that have to do with each other. Those of a world are drawn from one group or from several.
+/// A family of related fault kinds. Each generated configuration uses one or more groups.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Group {
-    /// What networks between sites do.
+    /// Network faults between sites.
     Wan,
-    /// What machines do.
+    /// Process and machine failures.
     Machines,
-    /// What disks and power supplies do.
+    /// Disk faults and power loss.
     Disk,
-    /// What clocks do, and processes that stand still.
+    /// Clock faults and process pauses.
     Clock,
     /// Many short outages.
     Flap,
-    /// What comes between brokers and those who decide who leads: ZooKeeper and the controller.
+    /// Faults between brokers and the control plane (ZooKeeper and the controller).
     Control,
-    /// What comes over workers of mirrors.
+    /// Faults of MirrorMaker workers.
     Mirrors,
-    /// Recoveries that something disturbs.
+    /// Compound faults that disrupt a recovery.
     Stories,
 }
 
 macro_rules! kinds {
     ($($(#[$doc:meta])+ $kind:ident = $word:literal needs $needs:ident: $($group:ident $weight:literal),*;)*) => {
-        /// What can be drawn.
+        /// A kind of randomly generated fault.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
         pub enum ChaosKind { $($(#[$doc])+ $kind,)* }
 
         impl ChaosKind {
-            /// All kinds. Draws by weight go through this order: a new kind is added at the end.
+            /// All kinds. Weighted selection depends on this order, so add new kinds at the end.
             pub const ALL: &[Self] = &[$(Self::$kind),*];
 
-            /// The word for it in scenario files.
+            /// Returns the kind's name in scenario files.
             pub fn word(self) -> &'static str {
                 match self { $(Self::$kind => $word,)* }
             }
 
-            /// What has to be there for it.
+            /// Returns the kind's prerequisite.
             pub fn needs(self) -> Needs {
                 match self { $(Self::$kind => Needs::$needs,)* }
             }
 
-            /// The groups that it belongs to, with its weight in each. What is in none is drawn by weights in files alone.
+            /// Returns the kind's groups and its weight in each. A kind in no group is only generated if a file gives
+            /// it a weight.
             pub fn groups(self) -> &'static [(Group, u32)] {
                 match self { $(Self::$kind => &[$((Group::$group, $weight)),*],)* }
             }
@@ -77,43 +78,43 @@ macro_rules! kinds {
 }
 
 kinds! {
-    /// Two sites are cut from each other.
+    /// A network partition between two sites.
     WanCut = "wan-cut" needs Sites: Wan 20, Flap 12;
-    /// Packets from one site to another are lost, the other way they arrive.
+    /// Packets from one site to another are dropped, in one direction only.
     OneWayCut = "one-way-cut" needs Sites: Wan 12, Flap 8;
-    /// A broker's or ZooKeeper server's host is cut from all other servers; clients still reach it.
+    /// A broker's or ZooKeeper server's host is isolated from all other servers; clients can still reach it.
     Isolate = "isolate" needs Servers: Wan 10, Flap 10, Control 6;
     /// The WAN loses packets.
     Loss = "loss" needs Sites: Wan 9;
     /// The WAN is slow.
     Delay = "delay" needs Sites: Wan 8;
-    /// The WAN comes and goes.
+    /// The WAN link flaps.
     Flap = "flap" needs Sites: Wan 8, Flap 30;
     /// A broker or ZooKeeper server is killed.
     Kill = "kill" needs Servers: Machines 14, Flap 10, Control 12;
-    /// A broker or ZooKeeper server stands still.
+    /// A broker or ZooKeeper server is paused.
     Pause = "pause" needs Servers: Machines 12, Clock 14, Flap 10, Control 10;
     /// A host loses power.
     HostCrash = "host-crash" needs Servers: Machines 14, Disk 14;
     /// A disk is slow.
     SlowDisk = "slow-disk" needs Servers: Disk 12;
-    /// A broker or ZooKeeper server is told to stop.
+    /// A broker or ZooKeeper server receives SIGTERM.
     Stop = "stop" needs Servers: Machines 8;
-    /// Two servers' hosts are cut from each other, both ways or one; everybody else reaches both.
+    /// Two servers' hosts are partitioned from each other, in one or both directions; all others can reach both.
     PairCut = "pair-cut" needs Servers: Wan 10, Flap 10, Control 10;
     /// The WAN loses packets in bursts.
     Burst = "burst-loss" needs Sites: Wan 6;
-    /// The WAN doubles packets.
+    /// The WAN duplicates packets.
     Duplicate = "duplicate" needs Sites: Wan 2;
-    /// Packets overtake each other on the WAN.
+    /// The WAN reorders packets.
     Reorder = "reorder" needs Sites: Wan 4;
     /// The WAN flips bits.
     Corrupt = "corrupt" needs Sites: Wan 3;
-    /// The WAN is narrow.
+    /// The WAN has limited bandwidth.
     Rate = "rate" needs Sites: Wan 5;
     /// All connections between two sites are reset.
     Reset = "reset" needs Sites: Wan 5, Flap 8;
-    /// Nothing on a disk completes.
+    /// All I/O on a disk stalls.
     StallDisk = "stall-disk" needs Servers: Disk 8;
     /// Writes and fsyncs fail.
     FailDisk = "fail-disk" needs Servers: Disk 6;
@@ -123,113 +124,114 @@ kinds! {
     ClockJump = "clock-jump" needs Servers: Clock 10;
     /// A clock runs too fast or too slow.
     ClockDrift = "clock-drift" needs Servers: Clock 8;
-    /// A broker's ZooKeeper client reports AuthFailed although its session lives.
+    /// A broker's ZooKeeper client reports AuthFailed although its session is alive.
     AuthFailed = "auth-failed" needs ZooKeeper: Machines 5, Control 4;
     /// An operator deletes `/controller`.
     DeleteController = "delete-controller" needs ZooKeeper: Machines 8, Control 10;
-    /// The servers' hosts are split in two: halves, one alone, a majority, a small minority.
+    /// The servers' hosts are partitioned in two: halves, a single host, a majority or a small minority.
     Split = "split" needs Servers: Wan 10, Flap 8;
     /// Two halves, and one host that reaches both.
     Bridge = "bridge" needs Servers: Wan 5;
-    /// Each server's host reaches a majority, no two the same one.
+    /// Each server's host can reach a different majority.
     Ring = "majorities-ring" needs Servers: Wan 4;
-    /// The controller's host, that of ZooKeeper's leader, or both are alone.
+    /// The host of the controller, of the ZooKeeper leader, or both are isolated.
     Primaries = "primaries" needs Servers: Wan 8;
-    /// The WAN refuses or resets what it does not carry, or lets only connections in place through.
+    /// The WAN refuses or resets connections, or only passes established ones.
     RejectingCut = "rejecting-cut" needs Sites: Wan 5;
-    /// Large packets never arrive on the WAN.
+    /// The WAN drops large packets (an MTU black hole).
     MtuHole = "mtu-hole" needs Sites: Wan 3;
     /// Some connections over the WAN lose packets, the others none.
     FlowLoss = "flow-loss" needs Sites: Wan 4;
-    /// The WAN is shared in turns.
+    /// The WAN transmits in time slots.
     Slot = "slot" needs Sites: Wan 3;
     /// One site has no route to another.
     RouteLost = "route-lost" needs Sites: Wan 4;
     /// A host's network interface is down.
     LinkDown = "link-down" needs Servers: Wan 5, Flap 6;
-    /// A host's resolver answers wrongly for a server's name.
+    /// A host's resolver fails or returns a wrong address for a server's name.
     Dns = "dns" needs Servers: Wan 3;
     /// A broker or ZooKeeper server is restarted.
     Restart = "restart" needs Servers: Machines 8, Control 8;
     /// Brokers are restarted one after the other.
     RollingRestart = "rolling-restart" needs Kafka: Machines 4;
-    /// Long garbage collections, one after the other.
+    /// Repeated long GC pauses.
     Gc = "gc" needs Servers: Machines 6, Flap 6;
-    /// A process gets too little of the CPU.
+    /// A process is starved of CPU.
     Cpu = "cpu" needs Servers: Machines 4;
     /// All servers of a site lose power.
     SiteCrash = "site-crash" needs Servers: Machines 4, Disk 4;
-    /// A disk is narrow.
+    /// A disk is throttled.
     LimitDisk = "limit-disk" needs Servers: Disk 6;
     /// A broker's index files are damaged.
     DamageIndexes = "damage-indexes" needs Kafka: Machines 3, Disk 4;
-    /// A wall clock jumps to and fro.
+    /// A wall clock jumps back and forth.
     ClockStrobe = "clock-strobe" needs Servers:;
-    /// A broker's host is cut from all ZooKeeper servers, or all controllers, both ways or one; brokers and clients reach it.
+    /// A broker's host is partitioned from all ZooKeeper servers or controllers, in one or both directions; brokers and
+    /// clients can still reach it.
     ZooKeeperCut = "zookeeper-cut" needs Kafka: Wan 10, Flap 8, Control 14;
-    /// The way from a broker's host to all ZooKeeper servers, or all controllers, is slow.
+    /// The link between a broker's host and all ZooKeeper servers or controllers is slow.
     ZooKeeperDelay = "zookeeper-delay" needs Kafka: Wan 8, Control 12;
-    /// The way from a server's host to all others is slow.
+    /// The links between a server's host and all other servers are slow.
     HostDelay = "host-delay" needs Servers: Wan 6;
-    /// The way from one server's host to that of another is slow.
+    /// The link between two servers' hosts is slow.
     PairDelay = "pair-delay" needs Servers: Wan 8, Control 8;
-    /// A server's host comes and goes.
+    /// A server's host repeatedly loses and regains connectivity.
     HostFlap = "host-flap" needs Servers: Wan 5, Flap 10, Control 6;
-    /// The connections of a server's host are reset, again and again.
+    /// The connections of a server's host are reset repeatedly.
     HostReset = "host-reset" needs Servers: Wan 5, Flap 6, Control 8;
-    /// Clients do not reach a broker, or do not hear from it; other brokers do.
+    /// Clients are partitioned from a broker, in one or both directions; other brokers can still reach it.
     ClientCut = "client-cut" needs Kafka: Wan 4;
-    /// A story: the controller's path to ZooKeeper is slow, it has work to do, and another broker is made controller.
+    /// Compound fault: the controller is replaced while it is busy and its link to ZooKeeper is slow.
     OustedController = "ousted-controller" needs ZooKeeper: Stories 10;
-    /// A story: a broker loses its session, and on its return the path is slow, breaks, or brings no answers.
+    /// Compound fault: a broker loses its session and reconnects over a link that is slow, breaks or drops responses.
     BadReturn = "bad-return" needs Kafka: Stories 10;
-    /// A story: two brokers hardly reach each other, and leaderships go to and fro among them.
+    /// Compound fault: leadership moves back and forth between two poorly connected brokers.
     SeeSaw = "see-saw" needs Kafka: Stories 24;
-    /// A story: a broker hears of no election but keeps its session, and leaders change.
+    /// Compound fault: leaders change while a broker keeps its session but misses the elections.
     DeafBroker = "deaf-broker" needs Kafka: Stories 10;
-    /// A story: a ZooKeeper server or controller was away, and its line is bad while it catches up.
+    /// Compound fault: a ZooKeeper server or controller catches up over a degraded link after an outage.
     RoughSync = "rough-sync" needs Servers: Stories 10;
-    /// A story: a server or broker was away, and its host loses power while its slow disk catches up.
+    /// Compound fault: a server loses power while catching up on a slow disk after an outage.
     DarkReturn = "dark-return" needs Servers: Stories 10;
-    /// A broker or ZooKeeper server starts again with an empty disk.
+    /// A broker or ZooKeeper server restarts with an empty disk.
     LoseDisk = "lose-disk" needs Disks: Disk 1;
-    /// A worker of a mirror is killed.
+    /// A MirrorMaker worker is killed.
     KillMirror = "kill-mirror" needs Mirrors: Mirrors 14;
-    /// The host of a mirror's worker is cut from all others.
+    /// A MirrorMaker worker's host is isolated.
     CutMirror = "cut-mirror" needs Mirrors: Mirrors 8;
-    /// An operator takes a controller's vote away and gives it back later, or the other way round.
+    /// An operator removes a voter and adds it back later, or the reverse.
     ChangeVoters = "change-voters" needs Voters: Machines 8, Control 12;
-    /// A controller starts again with an empty disk, and an operator gives it a new vote for the old one.
+    /// A controller restarts with an empty disk, and an operator replaces its old voter identity with the new one.
     ReplaceController = "replace-controller" needs Voters: Machines 4, Disk 10, Control 8;
-    /// An operator upgrades kraft.version, and then takes a controller's vote away and gives it back.
+    /// An operator upgrades `kraft.version`, then removes a voter and adds it back.
     UpgradeKraftVersion = "upgrade-kraft-version" needs Upgrade: Machines 4, Control 6;
 }
 
 impl ChaosKind {
-    /// Whether it needs two sites.
+    /// Returns whether the kind needs two sites.
     pub fn needs_wan(self) -> bool {
         self.needs() == Needs::Sites
     }
 
-    /// Whether the scenario has what it needs.
+    /// Returns whether the scenario meets the kind's prerequisite.
     pub fn is_possible(self, scenario: &Scenario) -> bool {
         self.needs().missing(scenario).is_none()
     }
 }
 
 impl Needs {
-    /// What a scenario can lack, in words.
+    /// Descriptions of the prerequisites, for messages.
     pub(crate) const WORDS: [&str; 7] = [
         "two sites",
         "brokers",
         "ZooKeeper",
         "a mirror",
-        "brokers that are no controllers",
+        "brokers that are not also controllers",
         "`initial_controllers`",
         "controllers of 4.1 or later without `initial_controllers`",
     ];
 
-    /// What the scenario lacks of it.
+    /// Returns a description of the prerequisite if the scenario does not meet it.
     pub(crate) fn missing(self, scenario: &Scenario) -> Option<&'static str> {
         let [sites, brokers, zookeeper, mirror, disks, voters, upgrade] = Self::WORDS;
         let kafka = &scenario.cluster.kafka;
@@ -251,7 +253,7 @@ impl Needs {
 }
 
 impl Group {
-    /// Its kinds with their weights, in the order of [`ChaosKind::ALL`].
+    /// Returns the group's kinds and weights, in the order of [`ChaosKind::ALL`].
     pub fn kinds(self) -> Vec<(ChaosKind, u32)> {
         let weight = |kind: &ChaosKind| {
             let (_, weight) = kind.groups().iter().find(|(group, _)| *group == self)?;
@@ -261,7 +263,7 @@ impl Group {
     }
 }
 
-/// How often each kind is drawn, relative to the others; kinds that are not named never.
+/// Relative frequency of each fault kind. Kinds that are not listed are never generated.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Weights(BTreeMap<ChaosKind, u32>);
 
@@ -271,17 +273,17 @@ impl Weights {
         self.0.get(&kind).copied().unwrap_or(0)
     }
 
-    /// The kinds that can be drawn, with their weights, in the order of [`ChaosKind::ALL`].
+    /// Iterates over the enabled kinds and their weights, in the order of [`ChaosKind::ALL`].
     pub fn iter(&self) -> impl Iterator<Item = (ChaosKind, u32)> {
         self.0.iter().map(|(kind, weight)| (*kind, *weight))
     }
 
-    /// Whether nothing can be drawn.
+    /// Returns whether no kind is enabled.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Only those kinds for which `keep` is true.
+    /// Retains only the kinds for which `keep` returns true.
     #[must_use]
     pub fn only(mut self, mut keep: impl FnMut(ChaosKind) -> bool) -> Self {
         self.0.retain(|kind, _| keep(*kind));

@@ -1,9 +1,10 @@
-//! Faults that belong together: one story each, with times, parts and severities left to chance.
+//! Compound faults: fixed patterns of related faults, with random timing, targets and severity.
 //!
-//! Protocols fail where a recovery is disturbed, and independent faults disturb one in the right moment once in ten thousand
-//! schedules: whoever comes back has to come back to the line that is bad just then. What administrators tell of outages has
-//! such shapes: a broker is restarted because its line was bad, leaders are moved back while the cause still lasts, an
-//! operator deletes `/controller` because the controller is slow. A story says who meets whom; all else is drawn widely.
+//! Protocols fail when a recovery is disrupted, and independent faults do that at the right moment in only about one
+//! schedule in ten thousand: a server has to return just when its link is degraded. Operators' outage reports follow
+//! such patterns: a broker is restarted because its link was bad, leaders are moved back while the cause persists, or
+//! an operator deletes `/controller` because the controller is slow. A pattern fixes only which faults coincide;
+//! everything else is chosen from wide ranges.
 
 use models::id::{BrokerId, HostId};
 use models::random::Random;
@@ -18,58 +19,58 @@ use crate::scenario::Scenario;
 use crate::schedule::Planned;
 use crate::units::Share;
 
-/// A way that is too slow for work to be done at once, and fast enough for a session to live.
+/// Link delay that makes work queue up but lets a session survive.
 const SLOW: (Span, Span) = (Span::from_ms(51), Span::from_secs(3));
-/// What a way that is not slow is counted as.
+/// Nominal delay of a healthy link.
 const LAN: Span = Span::from_ms(50);
-/// A way between brokers may be slower still: a fetch waits for its answer for half a minute.
+/// Delay between brokers. It can be longer, since a fetch waits 30 s for its response.
 const SLOW_FETCH: (Span, Span) = (Span::from_ms(300), Span::from_secs(8));
-/// Bits a second of a line that is nearly gone.
+/// Bits per second of a nearly unusable link.
 const NARROW: (u64, u64) = (16_000, 1_000_000);
-/// Percent of packets lost there.
+/// Packet loss on such a link, in percent.
 const LOSS: (u64, u64) = (10, 60);
-/// How long a line stays bad.
+/// Time for which a link stays degraded.
 const BAD: (Span, Span) = (Span::from_secs(3), Span::from_secs(45));
-/// How soon one part of a story follows another: from within a round trip to after a time-out.
+/// Delay between the parts of a compound fault: from less than a round trip to more than a timeout.
 const SOON: (Span, Span) = (Span::from_ms(20), Span::from_secs(20));
-/// How long answers alone are lost.
+/// Time for which only responses are dropped.
 const MUTE: (Span, Span) = (Span::from_ms(100), Span::from_secs(8));
-/// How late a disk answers that is busy with a recovery.
+/// Latency of a disk that is busy with recovery.
 const DISK: (Span, Span) = (Span::from_secs(1), Span::from_secs(30));
-/// For how long it is busy when others have gone.
+/// Time for which a disk stays busy after a broker takes over from others.
 const TAKING_OVER: (Span, Span) = (Span::from_ms(200), Span::from_secs(30));
-/// How late a disk answers that has to catch up: a group commit takes the longer, the more others wait for it.
+/// Latency of a disk during catch-up. A group commit takes longer the more writers wait for it.
 const BUSY: (Span, Span) = (Span::from_ms(50), Span::from_secs(3));
-/// When something happens again to who is back: while it catches up, before or after it leads again.
+/// Delay between a server's return and its next fault, which may hit during catch-up, or before or after it leads
+/// again.
 const AFTER_RETURN: (Span, Span) = (Span::from_ms(500), Span::from_secs(25));
-/// How late a story's first outage begins.
+/// Latest start of the first outage.
 const FIRST_OUTAGE: Span = Span::from_secs(10);
-/// How long one of an ensemble is away: most restart it within seconds.
+/// Downtime of an ensemble member. Most are restarted within seconds.
 const AWAY: (Span, Span) = (Span::from_ms(500), Span::from_secs(20));
 
-/// A story being told.
+/// Builder for a compound fault.
 pub(super) struct Story<'a> {
     scenario: &'a Scenario,
     aim: &'a Aim<'a>,
     random: &'a mut Random,
-    /// When it begins, since the end of the warm-up.
+    /// Start time, relative to the end of the warm-up.
     begin: Span,
     faults: Vec<Planned>,
 }
 
 impl<'a> Story<'a> {
-    /// One that begins in the first half of the phase, at half of `at`: what happens last is what the rest is told for, and
-    /// has to fit in.
+    /// Starts a compound fault at half of `at`, so that its last part, the important one, fits in the fault phase.
     pub(super) fn new(scenario: &'a Scenario, aim: &'a Aim<'a>, at: Span, random: &'a mut Random) -> Self {
         Self { scenario, aim, random, begin: at / 2, faults: Vec::new() }
     }
 
-    /// The faults told, none of which outlasts the phase.
+    /// Returns the faults, all of which end within the fault phase.
     fn told(self) -> Vec<Planned> {
         self.faults
     }
 
-    /// A fault, at a time after the beginning.
+    /// Adds a fault that starts `after` the start of the compound fault.
     fn add(&mut self, after: Span, duration: Span, fault: Fault) {
         let phase = self.scenario.phases.faults;
         let at = Span::from_ms((self.begin + after).as_ms()).min(phase - MOMENT);
@@ -81,7 +82,7 @@ impl<'a> Story<'a> {
         self.faults.push(Planned::new(at, duration, fault));
     }
 
-    /// The path from the controller to ZooKeeper is slow, its work piles up, and somebody makes another broker controller.
+    /// The controller's link to ZooKeeper is slow, its work piles up, and another broker takes over as controller.
     pub(super) fn ousted_controller(mut self) -> Vec<Planned> {
         let controller = ProcessSelector::Controller;
         let length = self.log(BAD);
@@ -105,11 +106,11 @@ impl<'a> Story<'a> {
         self.told()
     }
 
-    /// A broker loses its session with ZooKeeper, and while it opens another the path is slow, or broken again and again, or
-    /// brings no answers.
+    /// A broker loses its ZooKeeper session. While it opens a new one, the link is slow, breaks repeatedly or drops
+    /// responses.
     pub(super) fn bad_return(mut self) -> Vec<Planned> {
         let broker = match self.aim.broker(self.random) {
-            // The role may be somebody else's before the story is over.
+            // The role may move to another broker before the compound fault ends.
             ProcessSelector::Controller => self.a_broker(),
             ProcessSelector::LeaderOf(_) if self.scenario.cluster.kafka.quorum.is_some() => self.a_broker(),
             broker => broker,
@@ -124,7 +125,7 @@ impl<'a> Story<'a> {
         }
         let answers = Route { from: route.to.clone(), to: route.from.clone(), both_ways: false, ..Route::default() };
         let after = away + self.log(SOON);
-        // What is under way changes with each of a few round trips.
+        // Each of the next few round trips has a different request in flight.
         let sound = delay.scaled(self.random.log_uniform(200, 1_500), 100);
         match self.random.below(3) {
             0 => {
@@ -146,15 +147,15 @@ impl<'a> Story<'a> {
         self.told()
     }
 
-    /// A broker goes, comes back and goes again, and leaderships with it; meanwhile it and another one hardly reach each
-    /// other, mostly from soon after its first return on: its leaderships have just been given back, or are about to.
+    /// A broker fails, returns and fails again, and leadership moves with it. Meanwhile its link to another broker is
+    /// degraded, usually from soon after its first return, around the time it gets its leaderships back.
     pub(super) fn see_saw(mut self) -> Vec<Planned> {
         let (first, second) = self.two_brokers();
         let begin = self.within(FIRST_OUTAGE);
         let slow = self.random.chance(1, 2);
         if slow {
-            // Who takes over reads what it has not looked at for long, perhaps from storage that all the others share, and is
-            // not done when the leaderships go back.
+            // The new leader reads cold data, perhaps from storage shared by all other brokers, and has not finished
+            // when leadership moves back.
             let length = self.log(TAKING_OVER);
             let after = begin - self.within(length.min(begin));
             let (latency, all) = (self.log(DISK), self.random.chance(2, 3));
@@ -168,14 +169,14 @@ impl<'a> Story<'a> {
         }
         let back = begin + self.outage(begin, first);
         let bad = if self.random.chance(2, 3) { back + self.log(AFTER_RETURN) } else { self.within(back) };
-        // What is led meanwhile goes back only if the first one catches up.
+        // Leadership only moves back if the first broker catches up.
         if !slow || self.random.chance(1, 3) {
             self.bad_line(bad, first, second);
         }
         let mut after = bad.max(back) + self.log(AFTER_RETURN);
         for _ in 0..self.random.within(1, 2) {
             let who = if self.random.chance(3, 4) { first } else { second };
-            // Clients have sessions as well, mostly longer ones than brokers.
+            // Clients have sessions too, usually with longer timeouts than brokers.
             let length = if slow { self.session_share(50, 500) } else { self.session_share(10, 200) };
             self.outage_of(after, length, who);
             after = after + length + self.log(AFTER_RETURN);
@@ -183,7 +184,7 @@ impl<'a> Story<'a> {
         self.told()
     }
 
-    /// The way between two brokers is cut or slow, both ways or one; seldom it is sound.
+    /// Cuts or slows the link between two brokers, in one or both directions. Occasionally leaves it healthy.
     fn bad_line(&mut self, after: Span, first: ProcessSelector, second: ProcessSelector) {
         let route = match self.random.weighted(&[4, 1, 1]) {
             0 => Route::between(host_of(first), host_of(second)),
@@ -198,7 +199,7 @@ impl<'a> Story<'a> {
         }
     }
 
-    /// A broker hears of no election, since other brokers do not reach it, but keeps its session; leaders change meanwhile.
+    /// Leaders change while a broker keeps its session but misses the elections, because other brokers cannot reach it.
     pub(super) fn deaf_broker(mut self) -> Vec<Planned> {
         let (leader, deaf) = self.two_brokers();
         let all = self.scenario.cluster.kafka.brokers.iter().map(|broker| ProcessSelector::Broker(broker.id));
@@ -213,7 +214,7 @@ impl<'a> Story<'a> {
             self.add(Span::ZERO, part, Fault::cut(Route::between(host_of(deaf), host_of(leader))));
         }
         if self.random.chance(1, 2) && !others.is_empty() {
-            // It has what the others lack.
+            // Gives the leader records that another replica lacks.
             let other = *self.random.pick(&others);
             let (length, early) = (self.log(MUTE), self.begin.min(Span::from_secs(4)));
             self.begin = self.begin - early;
@@ -225,7 +226,8 @@ impl<'a> Story<'a> {
         self.told()
     }
 
-    /// A ZooKeeper server or controller was away, and while it catches up its line is narrow, lossy or slow, and its connections break.
+    /// A ZooKeeper server or controller catches up after an outage, over a link that is throttled, lossy or slow and
+    /// whose connections break.
     pub(super) fn rough_sync(mut self) -> Vec<Planned> {
         let ensemble = self.scenario.ensemble();
         if ensemble.is_empty() {
@@ -264,8 +266,7 @@ impl<'a> Story<'a> {
         self.told()
     }
 
-    /// Somebody was away, and its host loses power while it catches up, which takes long since its disk is slow; perhaps others
-    /// whose disks have as much to do lose it soon after.
+    /// A server loses power while catching up on a slow disk after an outage. A peer may lose power soon after.
     pub(super) fn dark_return(mut self) -> Vec<Planned> {
         let servers = self.scenario.ensemble().into_iter().map(|member| member.process);
         let brokers = self.ids().into_iter().map(ProcessSelector::Broker).collect();
@@ -304,13 +305,14 @@ impl<'a> Story<'a> {
         self.told()
     }
 
-    /// A host loses power.
+    /// Cuts power to the host of `process`.
     fn dark(&mut self, after: Span, length: Span, process: ProcessSelector) {
         let (host, unsynced) = (HostSelector::Of(process), unsynced(self.random));
         self.add(after, length, Fault::HostCrash { host, unsynced });
     }
 
-    /// Two or three outages one after the other, mostly of `first`, each perhaps just when its leaderships have come back.
+    /// Adds two or three consecutive outages, mostly of `first`. Each may hit just after its leaderships have moved
+    /// back.
     fn outages(&mut self, first: ProcessSelector, second: ProcessSelector) {
         let mut after = self.within(FIRST_OUTAGE);
         for _ in 0..self.random.within(2, 3) {
@@ -320,14 +322,14 @@ impl<'a> Story<'a> {
         }
     }
 
-    /// Something after which others lead; how long it lasts.
+    /// Adds an outage that moves leadership away from `process`, and returns its duration.
     fn outage(&mut self, after: Span, process: ProcessSelector) -> Span {
         let length = self.session_share(10, 200);
         self.outage_of(after, length, process);
         length
     }
 
-    /// Something of that length after which others lead.
+    /// Adds such an outage with the given duration.
     fn outage_of(&mut self, after: Span, length: Span, process: ProcessSelector) {
         let fault = match self.random.weighted(&[4, 7, 2, 2, 2]) {
             0 => Fault::Kill { process },
@@ -344,7 +346,7 @@ impl<'a> Story<'a> {
         self.add(after, length, Fault::Impair { route, netem });
     }
 
-    /// A broker's host and those of all ZooKeeper servers or controllers, both ways.
+    /// Returns the bidirectional route between a broker's host and all ZooKeeper servers or controllers.
     fn to_ensemble(&self, broker: ProcessSelector) -> Route {
         let ensemble = self.scenario.ensemble().into_iter();
         let to = ensemble.map(|member| Place::Host(HostSelector::Host(member.host))).collect();
@@ -360,14 +362,14 @@ impl<'a> Story<'a> {
         ProcessSelector::Broker(*self.random.pick(&ids))
     }
 
-    /// Two different ones; where there is but one, the same twice.
+    /// Picks two different brokers, or the same one twice if there is only one.
     fn two_brokers(&mut self) -> (ProcessSelector, ProcessSelector) {
         let mut ids = self.ids();
         self.random.shuffle(&mut ids);
         (ProcessSelector::Broker(ids[0]), ProcessSelector::Broker(ids[ids.len().min(2) - 1]))
     }
 
-    /// A time of so many percent of a broker's session timeout, log-uniform: an outage matters most that is about as long.
+    /// Picks a log-uniform percentage of the broker session timeout. Outages of about that length matter most.
     fn session_share(&mut self, low: u64, high: u64) -> Span {
         let session = self.scenario.cluster.kafka.session_timeout();
         let percent = self.random.log_uniform(low, high);

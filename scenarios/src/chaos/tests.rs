@@ -16,7 +16,7 @@ fn lines(scenario: &Scenario, schedule: &Schedule) -> Vec<String> {
 }
 
 #[test]
-fn a_seed_draws_the_same_faults_for_ever() {
+fn a_seed_always_generates_the_same_faults() {
     let scenario = stretch_cluster();
     let golden: &[(u64, &[&str])] = &[
         (
@@ -98,7 +98,7 @@ fn faults_of_a_stretch_begin_together() {
         let apart = begins().max().unwrap() - begins().min().unwrap();
         close += u64::from(apart <= Span::from_secs(10));
     }
-    // The others begin when a long one ends.
+    // The rest start when a long fault ends.
     assert!(close > SEEDS / 3, "{close}");
 }
 
@@ -117,7 +117,7 @@ fn faults_with_one_victim_hit_no_other_process() {
     assert!(victims.len() > 6, "{victims:?}");
 }
 
-/// The faults of 200 seeds of a profile that tells one story each, of this kind.
+/// Returns the faults of 200 seeds, each with one compound fault of this kind.
 fn stories(kind: super::ChaosKind) -> Vec<Vec<crate::schedule::Planned>> {
     let mut scenario = stretch_cluster();
     scenario.phases.faults = Span::from_secs(120);
@@ -142,7 +142,7 @@ fn workers_of_mirrors_are_hit_where_there_are_any() {
 }
 
 #[test]
-fn a_story_has_all_its_parts_within_the_phase() {
+fn a_compound_fault_has_all_its_parts_within_the_phase() {
     use super::ChaosKind::{BadReturn, DarkReturn, DeafBroker, OustedController, RoughSync, SeeSaw};
     let parts: [(super::ChaosKind, &[&str]); 6] = [
         (OustedController, &["delete-controller", "delay", "pause", "kill"]),
@@ -171,18 +171,18 @@ fn a_broker_has_lost_its_session_when_its_return_is_disturbed() {
     let session = Span::from_secs(18);
     let told = stories(super::ChaosKind::BadReturn);
     let lost = told.iter().filter(|faults| faults[0].duration > session);
-    // What hits its way afterwards.
+    // A later fault hits its link.
     let disturbed =
         |faults: &&Vec<_>| faults.iter().any(|planned: &crate::schedule::Planned| planned.at >= faults[0].end());
     assert!(lost.filter(disturbed).count() > told.len() / 2);
 }
 
 #[test]
-fn few_stories_are_cut_off_by_the_end_of_the_phase() {
+fn few_compound_faults_are_cut_off_by_the_end_of_the_phase() {
     let phase = Span::from_secs(120);
     for kind in [super::ChaosKind::SeeSaw, super::ChaosKind::BadReturn, super::ChaosKind::DarkReturn] {
         let told = stories(kind);
-        // What is told in full needs no room to the very end.
+        // A fault at the very end of the phase was clamped to fit.
         let cut_off = told.iter().filter(|faults| faults.iter().any(|planned| planned.at + Span::from_ms(1) >= phase));
         assert!(cut_off.count() < told.len() / 5, "{kind:?}");
     }

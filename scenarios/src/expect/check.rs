@@ -1,4 +1,4 @@
-//! Expectations of a part of a run: from when to when, how long they may be missed, and how bad that is.
+//! Expectations with a time window, a tolerance for brief violations, and a severity.
 
 use models::time::Span;
 use serde::{Deserialize, Serialize};
@@ -6,53 +6,54 @@ use serde::{Deserialize, Serialize};
 use super::{Bound, Gauge, Level, Total, Unit};
 use crate::units::show_span;
 
-/// An expectation that is judged at every instant of its time. Where nothing was measured it is unknown, which is not met.
+/// An expectation that is evaluated at every instant of its window. Without a measurement the result is unknown, which
+/// counts as not met.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Check {
-    /// What its author calls it; may be empty.
+    /// User-defined name; may be empty.
     pub name: String,
-    /// What is measured.
+    /// The measurement.
     pub what: Measure,
-    /// What it has to be.
+    /// The allowed range.
     pub bound: Bound,
-    /// Since the end of the start-up.
+    /// Start of the window, relative to the end of the warm-up.
     pub from: Span,
-    /// Since the end of the start-up; `None` to the end of the run. The same as `from` for a single moment.
+    /// End of the window; `None` means the end of the run. Equal to `from` for a single instant.
     pub until: Option<Span>,
-    /// From how much time each value of a level is taken.
+    /// Length of the sliding window for a [`Level`].
     pub over: Span,
-    /// For less than this at a stretch it may be missed.
+    /// Continuous violations shorter than this are tolerated.
     pub patience: Span,
-    /// How bad it is to miss it.
+    /// Severity of a violation.
     pub severity: Severity,
 }
 
-/// What a check is about.
+/// The measurement that a check bounds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Measure {
-    /// A value that is there at every instant.
+    /// An instantaneous value.
     Gauge(Gauge),
-    /// What producers meet with.
+    /// A producer service level.
     Level(Level),
-    /// What adds up over the whole run.
+    /// An aggregate over the whole run.
     Total(Total),
 }
 
-/// How bad it is that an expectation is not met.
+/// Severity of an unmet expectation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Severity {
     /// The run fails.
     #[default]
     Critical,
-    /// It is told.
+    /// It is only reported.
     Warning,
 }
 
 impl Severity {
-    /// The words for them.
+    /// Severity names in scenario files.
     pub const WORDS: &[(&str, Self)] = &[("critical", Self::Critical), ("warning", Self::Warning)];
 
-    /// The word for it.
+    /// Returns the name in scenario files.
     pub fn word(self) -> &'static str {
         match self {
             Self::Critical => "critical",
@@ -62,7 +63,7 @@ impl Severity {
 }
 
 impl Measure {
-    /// The word for it.
+    /// Returns the name in scenario files.
     pub fn word(self) -> &'static str {
         match self {
             Self::Gauge(gauge) => gauge.word(),
@@ -71,7 +72,7 @@ impl Measure {
         }
     }
 
-    /// In what it is measured.
+    /// Returns the unit.
     pub fn unit(self) -> Unit {
         match self {
             Self::Gauge(gauge) => gauge.unit(),
@@ -82,10 +83,10 @@ impl Measure {
 }
 
 impl Check {
-    /// From how much time the values of a level are taken, unless something else is said.
+    /// Default length of the sliding window for a [`Level`].
     pub const OVER: Span = Span::from_secs(60);
 
-    /// An expectation of the whole run.
+    /// Creates a check that covers the whole run.
     pub fn new(what: Measure, bound: Bound) -> Self {
         Self {
             name: String::new(),
@@ -99,21 +100,21 @@ impl Check {
         }
     }
 
-    /// The same at one moment, since the end of the start-up.
+    /// Restricts the check to one instant, relative to the end of the warm-up.
     #[must_use]
     pub fn at(mut self, moment: Span) -> Self {
         (self.from, self.until) = (moment, Some(moment));
         self
     }
 
-    /// The same under a name.
+    /// Sets the check's name.
     #[must_use]
     pub fn named(mut self, name: impl Into<String>) -> Self {
         self.name = name.into();
         self
     }
 
-    /// When and for how long, in words: ` in any 1m from 10s to 50s with 20s of patience`.
+    /// Describes the check's timing: ` in any 1m from 10s to 50s with 20s of patience`.
     pub fn when(&self) -> String {
         let mut text = String::new();
         if matches!(self.what, Measure::Level(_)) {

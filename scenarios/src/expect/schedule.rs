@@ -7,13 +7,14 @@ use crate::scenario::Scenario;
 use crate::units::Share;
 
 impl Scenario {
-    /// Removes the expectations that belong to the scenario's `faults`. Call it before replacing them. Returns a remark that lists
-    /// the removed ones, or `None` if there are none.
+    /// Removes the expectations that belong to the scenario's `faults`. Call it before replacing them. Returns a note
+    /// that lists the removed ones, or `None` if there are none.
     ///
-    /// Removed are event counts such as `sessions_expired`, `throughout`, checks with a time window, and any bound that only a
-    /// disturbed cluster meets. Objectives that apply under any fault remain: `steady_state`, `permitted_losses`, a healthy `at_end`,
-    /// limits on service levels, and checks of the whole run. A scenario without fixed faults keeps everything, since its
-    /// expectations cannot have been written for a particular schedule.
+    /// It removes event counts such as `sessions_expired`, `throughout`, checks with a time window, and any bound that
+    /// only a disturbed cluster meets. Objectives that apply under any fault remain: `steady_state`,
+    /// `permitted_losses`, a healthy `at_end`, limits on service levels, and checks of the whole run. A scenario
+    /// without fixed faults keeps everything, since its expectations cannot have been written for a particular
+    /// schedule.
     pub fn drop_schedule_expectations(&mut self) -> Option<String> {
         if self.faults.is_empty() {
             return None;

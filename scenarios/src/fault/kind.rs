@@ -1,4 +1,4 @@
-//! What the table of faults is made of, and what can be asked of it.
+//! Types and the macro behind the fault table.
 
 use models::id::{HostId, Sid};
 use models::time::Span;
@@ -8,49 +8,49 @@ use crate::netem::{Distribution, Loss, Netem};
 use crate::units::Share;
 use crate::yaml::Given;
 
-/// A word for faults in scenario files.
+/// A fault kind, as named in scenario files.
 #[derive(Clone, Copy, Debug)]
 pub struct Kind {
-    /// The word.
+    /// Its name.
     pub word: &'static str,
-    /// What other tools call it; scenario files may too.
+    /// Names that other tools use, which scenario files also accept.
     pub aliases: &'static [&'static str],
-    /// Whom it hits.
+    /// Type of its target.
     pub hits: Hits,
-    /// Whether it needs a length.
+    /// Whether it needs a duration.
     pub length: Length,
-    /// Its fields, besides those that say when, how long and whom.
+    /// Its fields, other than timing and target.
     pub params: &'static [Param],
-    /// What it does, in a line of Markdown.
+    /// One-line description in Markdown.
     pub does: &'static str,
     pub(crate) read: fn(&mut Given<'_, '_>) -> Option<Fault>,
 }
 
-/// What kind of victim a fault has.
+/// The type of a fault's target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Hits {
     /// Packets on a route.
     Route,
     /// Packets between groups of places.
     Groups,
-    /// A host, or each of a list.
+    /// A host, or each host in a list.
     Host,
-    /// A process, or each of a list.
+    /// A process, or each process in a list.
     Process,
-    /// ZooKeeper servers together.
+    /// A set of ZooKeeper servers.
     Servers,
-    /// A cluster as a whole: nobody is named.
+    /// The whole cluster; no target is named.
     Cluster,
 }
 
 /// Whether a fault needs `for`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Length {
-    /// It does.
+    /// `for` is required.
     Given,
-    /// It does, and `restart_after` means the same.
+    /// `for` is required; `restart_after` is a synonym.
     Restart,
-    /// It is over at once, or its other fields say when.
+    /// The fault is instantaneous, or other fields determine its duration.
     Free,
 }
 
@@ -59,26 +59,26 @@ pub enum Length {
 pub struct Param {
     /// Its name.
     pub name: &'static str,
-    /// What it takes.
+    /// Type of its value.
     pub value: Value,
 }
 
-/// What a field takes.
+/// The type of a field's value.
 #[derive(Clone, Copy, Debug)]
 pub enum Value {
-    /// A length of time: `15ms`.
+    /// A duration: `15ms`.
     Span,
-    /// Two of them: `30s..90s`.
+    /// A range of durations: `30s..90s`.
     Spans,
-    /// A length of time that may be negative.
+    /// A duration that may be negative.
     SignedSpan,
-    /// A share: `2.5%`.
+    /// A percentage: `2.5%`.
     Share,
     /// A size: `10MB`.
     Size,
-    /// Bits a second: `100mbit`.
+    /// Bits per second: `100mbit`.
     Rate,
-    /// Bytes a second: `10MB/s`.
+    /// Bytes per second: `10MB/s`.
     RateOfBytes,
     /// Parts per million: `-100ppm`.
     Drift,
@@ -88,13 +88,13 @@ pub enum Value {
     YesNo,
     /// A name or a path.
     Text,
-    /// A host, or a word.
+    /// A host or a keyword.
     Host,
-    /// One of these words.
+    /// One of these keywords.
     Words(fn() -> Vec<&'static str>),
-    /// One of them or several.
+    /// One value or a list of values.
     List(&'static Value),
-    /// Fields of its own.
+    /// A mapping with these fields.
     Map(&'static [Param]),
     /// Any of these.
     Either(&'static [Value]),
@@ -105,22 +105,22 @@ const fn share(name: &'static str) -> Param {
 }
 
 impl Value {
-    /// How a delay is spread.
+    /// A delay distribution.
     pub const DISTRIBUTION: Self = Self::Words(|| named(Distribution::WORDS));
-    /// When packets leave in slots.
+    /// Parameters of slotted transmission.
     pub const SLOT: &'static [Param] = &[
         Param { name: "min", value: Self::Span },
         Param { name: "max", value: Self::Span },
         Param { name: "packets", value: Self::Whole },
         Param { name: "bytes", value: Self::Whole },
     ];
-    /// Losses by the model of Gilbert and Elliott.
+    /// Parameters of the Gilbert-Elliott loss model.
     pub const GEMODEL: &'static [Param] = &[share("p"), share("r"), share("1-h"), share("1-k")];
-    /// Losses by a chain of four states.
+    /// Parameters of the four-state Markov loss model.
     pub const STATE: &'static [Param] = &[share("p13"), share("p31"), share("p32"), share("p23"), share("p14")];
-    /// A share, and how much a packet's fate follows that of the one before.
+    /// A percentage, optionally with a correlation between consecutive packets.
     pub const CORRELATED: Self = Self::Either(&[Self::Share, Self::Map(&[share("share"), share("correlation")])]);
-    /// A share, or a model of losses.
+    /// A percentage or a loss model.
     pub const LOSS: Self = Self::Either(&[
         Self::Share,
         Self::Map(&[
@@ -132,7 +132,7 @@ impl Value {
     ]);
 }
 
-/// Whom a fault hits.
+/// The target of a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Victim<'a> {
     /// Packets on a route.
@@ -149,17 +149,17 @@ pub enum Victim<'a> {
     Cluster,
 }
 
-/// What a fault names, to be changed in place. Whom it hits comes first.
+/// A mutable reference to something that a fault names.
 pub(crate) enum Named<'a> {
     /// The packets of a route.
     Route(&'a mut Route),
     /// Groups of places.
     Groups(&'a mut Vec<Vec<Place>>),
-    /// A host by itself or by what runs on it.
+    /// A host selector.
     Host(&'a mut HostSelector),
-    /// A host by itself.
+    /// A specific host.
     HostId(&'a mut HostId),
-    /// What a resolver says, which may be a host.
+    /// A DNS answer, which may name a host.
     Answer(&'a mut DnsAnswer),
     /// A process.
     Process(&'a mut ProcessSelector),
@@ -167,13 +167,13 @@ pub(crate) enum Named<'a> {
     Servers(&'a mut Vec<Sid>),
 }
 
-/// A value that says how bad a fault is.
+/// A value that determines a fault's severity.
 pub(crate) enum Measure<'a> {
     Span(&'a mut Span),
     Share(&'a mut Share),
 }
 
-/// What has such values.
+/// A type that contains severity values.
 pub(crate) trait Measured {
     fn measures(&mut self) -> Vec<Measure<'_>>;
 }
@@ -200,7 +200,7 @@ impl Measured for Netem {
     }
 }
 
-/// The words of a table of words.
+/// Returns the keywords of a keyword table.
 pub(crate) fn named<T>(words: &[(&'static str, T)]) -> Vec<&'static str> {
     words.iter().map(|(word, _)| *word).collect()
 }
@@ -209,14 +209,14 @@ impl Kind {
     /// All kinds, in the order of the table.
     pub const ALL: &'static [Self] = super::table::KINDS;
 
-    /// The kind of that word.
+    /// Looks up a kind by name or alias.
     pub fn named(word: &str) -> Option<&'static Self> {
         Self::ALL.iter().find(|kind| kind.word == word || kind.aliases.contains(&word))
     }
 }
 
-/// Makes [`Fault`], its words and everything that is asked of a fault from the rows of the table. The first line gives the names by
-/// which rows speak of what they are handed: the names of a scenario, the scenario, and the entry of a file that is read.
+/// Generates [`Fault`], its kinds and its accessors from the rows of the table. The first line binds the identifiers
+/// that rows use for the name formatter, the scenario and the file entry being parsed.
 macro_rules! faults {
     (
         ($names:ident, $scenario:ident, $given:ident)
@@ -237,14 +237,14 @@ macro_rules! faults {
             }
         )+
     ) => {
-        /// Something that goes wrong for a while.
+        /// A failure or operator action injected into a run.
         #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
         pub enum Fault {
             $($(#[$doc])+ $kind $({ $($(#[$field_doc])+ $field: $type,)+ })? $(($only_type))?,)+
         }
 
-        /// The words of all rows.
-        // Some need nothing of an entry.
+        /// The kinds of all rows.
+        // Some kinds read nothing from the entry.
         #[allow(unused_variables)]
         pub(super) const KINDS: &[Kind] = &[$($(Kind {
             word: $word,
@@ -259,24 +259,24 @@ macro_rules! faults {
         // A row may use any of the fields of its fault.
         #[allow(unused_variables)]
         impl Fault {
-            /// Its word in scenario files, as it is written.
+            /// Returns the name under which the fault is written to scenario files.
             pub fn word(&self) -> &'static str {
                 match self { $(Self::$kind { .. } => [$($word),+][0],)+ }
             }
 
-            /// Whom it hits.
+            /// Returns the fault's target.
             pub fn victim(&self) -> Victim<'_> {
                 match self {
                     $(Self::$kind $({ $($field),+ })? $(($only))? => Victim::$hit $(($victim))?,)+
                 }
             }
 
-            /// The kinds by which seeds draw it; none for what only a file says.
+            /// Returns the random fault kinds that generate this fault; empty if it can only come from a file.
             pub fn drawn_as(&self) -> &'static [ChaosKind] {
                 match self { $(Self::$kind { .. } => &[$(ChaosKind::$drawn),*],)+ }
             }
 
-            /// Everything that it names, whom it hits first.
+            /// Returns everything that the fault names, its target first.
             pub(crate) fn named_mut(&mut self) -> Vec<Named<'_>> {
                 match self {
                     $(Self::$kind $({ $($field),+ })? $(($only))? => {
@@ -285,7 +285,7 @@ macro_rules! faults {
                 }
             }
 
-            /// The values that say how bad it is, its duration aside.
+            /// Returns the values that determine the fault's severity, other than its duration.
             pub(crate) fn measures_mut(&mut self) -> Vec<Measure<'_>> {
                 match self {
                     $(Self::$kind $({ $($field),+ })? $(($only))? => {
@@ -298,17 +298,17 @@ macro_rules! faults {
                 match self { $(Self::$kind $({ $($field),+ })? $(($only))? => $says,)+ }
             }
 
-            /// Its fields in a scenario file, without whom it hits.
+            /// Returns the fault's fields in a scenario file, other than its target.
             pub(crate) fn particulars(&self, $names: &Names<'_>) -> Written {
                 match self { $(Self::$kind $({ $($field),+ })? $(($only))? => $writes,)+ }
             }
 
-            /// Other kinds, which have less to be told of. `cut` and `kill` are the simplest.
+            /// Returns simpler faults to try in its place. `cut` and `kill` are the simplest.
             pub(crate) fn simpler_kinds(&self, $scenario: &Scenario) -> Vec<Self> {
                 match self { $(Self::$kind $({ $($field),+ })? $(($only))? => $simpler,)+ }
             }
 
-            /// Milder forms of the same kind, its numbers and whom it hits aside.
+            /// Returns milder forms of the same kind, leaving numeric values and the target aside.
             pub(crate) fn milder(&self) -> Vec<Self> {
                 let mut forms: Vec<Self> = match self {
                     $(Self::$kind $({ $($field),+ })? $(($only))? => std::iter::empty()$(.chain($milder))?.collect(),)+

@@ -9,8 +9,8 @@ use crate::Scenario;
 use crate::deployment::Deployment;
 use crate::fault::{Fault, HostSelector, Mode, Place, Ports, ProcessSelector};
 
-/// Returns the scope of a fault and its description. `resolve` maps a selector to the process that it means now, and the
-/// description names that process.
+/// Returns the scope of a fault and its description. `resolve` maps a selector to the process that it currently refers
+/// to, and the description names that process.
 pub fn of(
     fault: &Fault,
     scenario: &Scenario,
@@ -48,7 +48,7 @@ pub fn of(
         Fault::UpgradeKraftVersion => scope.processes.extend(deployment.controllers().map(|(_, process)| process)),
         Fault::DeleteController => scope.processes.extend(deployment.admin()),
         Fault::FailOver { .. } => scope.processes.extend(deployment.clients().map(|process| process.id)),
-        // Who moves, and who takes his place.
+        // Both the clients that stop and those that replace them.
         Fault::Redirect { .. } | Fault::FailBack { .. } => {
             scope.processes.extend(deployment.counterparts().into_iter().flat_map(|(there, here)| [there, here]));
         }
@@ -70,7 +70,7 @@ pub fn of(
     (scope, text)
 }
 
-/// The directed pairs of hosts that stand in groups and share none.
+/// Returns the ordered pairs of hosts that are both in a group but share none.
 fn split(
     groups: &[Vec<Place>],
     scenario: &Scenario,

@@ -1,25 +1,25 @@
-//! Every fault, said once.
+//! The single definition of every fault.
 //!
-//! A row has the variant of [`Fault`] with its fields, whom it `hits`, and
-//! - `says`: its text, for people;
-//! - `writes`: its fields in scenario files, without whom it hits;
-//! - `simpler`: other faults that have less to be told of, for shrinking, and `milder` forms of its own kind;
-//! - `rounds`: the values that shrinking makes rounder;
-//! - `drawn`: the kinds of [`ChaosKind`](crate::chaos::ChaosKind) by which seeds draw it;
-//! - its words in scenario files, the one that is written first. Each has its parameters, whether it needs a length, what the manual says
-//!   of it, and how it is read.
+//! A row has the [`Fault`] variant with its fields, the target it `hits`, and:
+//! - `says`: its human-readable description;
+//! - `writes`: its fields in scenario files, other than the target;
+//! - `simpler`: simpler faults to try when shrinking, and `milder` forms of the same kind;
+//! - `rounds`: the values that shrinking rounds;
+//! - `drawn`: the [`ChaosKind`](crate::chaos::ChaosKind)s that generate it;
+//! - its names in scenario files, the canonical one first. Each has its parameters, whether it needs a duration, its
+//!   description in the manual, and its parser.
 //!
-//! A new fault goes to the end. The table of the manual and the JSON Schema of scenario files are made from this, and tests hold that a
-//! word reads the parameters that its row names.
+//! Add new faults at the end. The manual's fault table and the JSON Schema of scenario files are generated from this
+//! table, and tests check that each parser reads the parameters that its row lists.
 //!
 //! # For imports, exports and the bridge
 //!
-//! Nobody else needs to know the words or their fields by heart:
-//! - *Import*: [`build::fault`](crate::build::fault) takes a word and its fields as a scenario file has them, and
-//!   [`Scenario::fault`](crate::Scenario::fault) reads them as if they stood there. What is wrong comes back with the field and with what would be
-//!   valid. [`Kind::named`] finds a word, also one that other tools use, with its parameters.
-//! - *Export*: [`Fault::fields`] is the entry as text, [`Fault::victim`] whom it hits, [`Fault::word`] its word.
-//! - *Whoever carries faults out* matches on [`Fault`] without a wildcard, so that the compiler names what is new.
+//! Other code does not need to hard-code fault names or fields:
+//! - *Import*: [`build::fault`](crate::build::fault) takes a name and fields in scenario file syntax, and
+//!   [`Scenario::fault`](crate::Scenario::fault) parses them as if they were in a file. Errors name the field and the
+//!   valid values. [`Kind::named`] looks up a name or alias and its parameters.
+//! - *Export*: [`Fault::fields`] returns the entry as text, [`Fault::victim`] its target and [`Fault::word`] its name.
+//! - *Injection*: match on [`Fault`] without a wildcard, so that the compiler flags new variants.
 
 use models::id::{HostId, Sid};
 use models::time::Span;
@@ -39,11 +39,11 @@ use crate::yaml::written::{self, Written, span};
 faults! {
     (names, scenario, given)
 
-    /// Packets on the route do not arrive.
+    /// Drops packets on a route (a network partition).
     Cut {
-        /// Which packets.
+        /// Affected packets.
         route: Route,
-        /// Which of them, and who is told.
+        /// Packets to drop, and the feedback that senders get.
         mode: Mode,
     } hits Route(route) {
         says: format!("cut {}{}", route.text(names), mode.text()),
@@ -52,18 +52,19 @@ faults! {
         rounds: [],
         drawn: [WanCut, OneWayCut, Isolate, PairCut, ZooKeeperCut, ClientCut, RejectingCut, Primaries, CutMirror],
         "cut" ("mode": Value::Words(|| named(Mode::WORDS))) Given
-            "packets are lost. `silent`: nobody is told; `reset`: each is answered by RST; `refuse`: new connections get RST, those in place go on; `new-only`: new connections get no answer"
+            "Network partition. `silent`: drops packets; `reset`: answers each with RST; `refuse`: answers only \
+             new connections with RST; `new-only`: drops only new connections"
             => Fault::Cut { mode: given.mode(), route: given.route() };
-        "refuse" () Given "`cut` with `mode: refuse`"
+        "refuse" () Given "Same as `cut` with `mode: refuse`"
             => Fault::Cut { mode: Mode::Refuse, route: given.route() };
     }
 
-    /// Two hosts that stand in groups reach each other only if they share one; a host in no group is not touched. Groups may
-    /// overlap: a host in two of them is a bridge.
+    /// Splits hosts into groups. Two grouped hosts can communicate only if they share a group; ungrouped hosts are
+    /// unaffected. Groups may overlap, so a host can bridge two of them.
     Partition {
         /// The groups.
         groups: Vec<Vec<Place>>,
-        /// Which packets do not arrive, and who is told.
+        /// Packets to drop, and the feedback that senders get.
         mode: Mode,
     } hits Groups(groups) {
         says: format!("partition {}{}", text::groups(groups, names), mode.text()),
@@ -75,16 +76,17 @@ faults! {
         rounds: [],
         drawn: [Split, Bridge, Ring],
         "partition" ("mode": Value::Words(|| named(Mode::WORDS))) Given
-            "hosts of groups reach each other only if they share one; hosts in none are not touched"
+            "Splits hosts into groups that cannot reach each other. Groups may overlap; ungrouped hosts are \
+             unaffected"
             => Fault::Partition { mode: given.mode(), groups: given.groups() };
     }
 
-    /// The route does this to packets, on top of what it does anyway: delays add, losses combine as independent ones, the
-    /// smaller rate holds.
+    /// Impairs a route on top of its normal behaviour: delays add up, losses are independent, and the lower rate
+    /// applies.
     Impair {
-        /// Which packets.
+        /// Affected packets.
         route: Route,
-        /// What happens to them.
+        /// The impairment.
         netem: Netem,
     } hits Route(route) {
         says: format!("{} on {}", netem.text(), route.text(names)),
@@ -100,42 +102,45 @@ faults! {
             "keep_order": Value::YesNo, "loss": Value::LOSS, "duplicate": Value::CORRELATED, "corrupt": Value::CORRELATED,
             "reorder": Value::CORRELATED, "gap": Value::Whole, "slot": Value::Map(Value::SLOT), "limit": Value::Whole, "queue": Value::Whole,
             "rate": Value::Rate, "overhead": Value::Whole, "cell": Value::Whole, "shared": Value::YesNo
-        ) Given "netem: any of these, all at once, such as `delay: 80ms, loss: 5%`. The fields of a link are the same"
+        ) Given "Any combination of netem settings, such as `delay: 80ms, loss: 5%`. Links have the same fields"
             => Fault::Impair { netem: given.impairments(), route: given.route() };
         "delay" (
             "delay": Value::Span, "jitter": Value::Span, "correlation": Value::Share, "distribution": Value::DISTRIBUTION,
             "keep_order": Value::YesNo
-        ) Given "netem. Jitter reorders, unless `keep_order: true` or a rate is given"
+        ) Given "Delays packets (netem). Jitter reorders them unless `keep_order: true` or a rate is set"
             => Fault::Impair { netem: given.delay(), route: given.route() };
         "loss" (
             "percent": Value::Share, "correlation": Value::Share, "gemodel": Value::Map(Value::GEMODEL), "state": Value::Map(Value::STATE)
         ) Given
-            "netem. **Correlation changes the rate** as it does in the kernel: the schedule prints what is left of it. Use `gemodel` for bursts"
+            "Drops packets (netem). **Correlation changes the loss rate**, as in the kernel; the schedule shows \
+             the effective rate. Use `gemodel` for bursts"
             => Fault::Impair { netem: given.loss(), route: given.route() };
         "duplicate" ("percent": Value::Share, "correlation": Value::Share) Given
-            "netem. tc drops a correlation of duplicates that stands alone"
+            "Duplicates packets (netem). As in tc, `correlation` is ignored unless another setting is also \
+             correlated"
             => Fault::Impair { netem: Netem { duplicate: given.correlated(), ..Netem::default() }, route: given.route() };
         "corrupt" ("percent": Value::Share, "correlation": Value::Share) Given
-            "netem. A corrupt packet is a lost one: checksums find it"
+            "Corrupts packets (netem). They fail their checksum and are dropped"
             => Fault::Impair { netem: Netem { corrupt: given.correlated(), ..Netem::default() }, route: given.route() };
         "reorder" ("percent": Value::Share, "correlation": Value::Share, "gap": Value::Whole, "delay": Value::Span) Given
-            "netem: these packets overtake the others, which are delayed"
+            "Delays all packets except this share, which overtakes the rest (netem)"
             => Fault::Impair { netem: given.reorder(), route: given.route() };
         "rate" (
             "rate": Value::Rate, "overhead": Value::Whole, "cell": Value::Whole, "limit": Value::Whole, "queue": Value::Whole, "shared": Value::YesNo
         ) Given
-            "netem: serialisation at so many bits a second (`100mbit`), a queue of so many packets (`limit` or `queue`), tail drop. Each sending host has a rate of its own, unless all share one: `shared: true`, as a line between sites"
+            "Limits bandwidth, such as `100mbit` (netem), with a tail-drop queue of `limit` (or `queue`) \
+             packets. The limit is per sending host, or for the whole link with `shared: true`"
             => Fault::Impair { netem: given.rate(), route: given.route() };
         "slot" ("min": Value::Span, "max": Value::Span, "packets": Value::Whole, "bytes": Value::Whole) Given
-            "netem: packets leave in slots only"
+            "Sends packets only in time slots (netem)"
             => Fault::Impair { netem: Netem { slot: Some(given.slot()), ..Netem::default() }, route: given.route() };
     }
 
-    /// Packets larger than `above` never arrive, smaller ones do: a path MTU that nobody discovers.
+    /// Drops packets larger than `above`: a path MTU black hole.
     MtuHole {
-        /// Which packets.
+        /// Affected packets.
         route: Route,
-        /// Bytes with IP and TCP headers, less than the 1,500 of a full packet.
+        /// Size in bytes, including IP and TCP headers; less than the 1,500 of a full packet.
         above: u32,
     } hits Route(route) {
         says: format!("packets above {above} bytes lost on {}", route.text(names)),
@@ -144,17 +149,17 @@ faults! {
         rounds: [],
         drawn: [MtuHole],
         "mtu-hole" ("above": Value::Size) Given
-            "packets above that size, such as `1400B`, never arrive: heartbeats live, fetches die"
+            "Drops packets above a size, such as `1400B`: heartbeats get through, large fetches do not"
             => Fault::MtuHole { above: given.packet_size("above")?, route: given.route() };
     }
 
-    /// Some connections lose packets, all others none. Which ones is a hash of the connection and the run's seed.
+    /// Drops packets on some connections only, chosen by a hash of the connection and the run's seed.
     FlowLoss {
-        /// Which packets.
+        /// Affected packets.
         route: Route,
-        /// The share of connections.
+        /// Share of connections that are affected.
         flows: Share,
-        /// The share of the packets of such a connection.
+        /// Share of packets dropped on an affected connection.
         packets: Share,
     } hits Route(route) {
         says: format!("{flows} of the connections lose {packets} of their packets on {}", route.text(names)),
@@ -163,20 +168,21 @@ faults! {
         rounds: [flows, packets],
         drawn: [FlowLoss],
         "flow-loss" ("flows": Value::Share, "packets": Value::Share) Given
-            "that share of connections loses that share of its packets; which ones is a hash of the connection and the seed"
+            "Drops a share of `packets` on a share of connections (`flows`), chosen by a hash of the connection \
+             and the seed"
             => {
                 let (flows, packets) = (given.share("flows", None), given.share("packets", Some(Share::ALL)));
                 Fault::FlowLoss { flows: flows?, packets: packets?, route: given.route() }
             };
     }
 
-    /// A cut that comes and goes, beginning with a cut.
+    /// A network partition that repeatedly starts and heals. The route starts down.
     Flap {
-        /// Which packets.
+        /// Affected packets.
         route: Route,
-        /// How long each cut lasts.
+        /// Length of each down period.
         down: Span,
-        /// How long the route is sound in between.
+        /// Length of each up period.
         up: Span,
     } hits Route(route) {
         says: format!("flap {}: {} cut, {} sound", route.text(names), say_span(*down), say_span(*up)),
@@ -184,15 +190,15 @@ faults! {
         simpler: vec![Fault::cut(route.clone())],
         rounds: [down, up],
         drawn: [Flap, HostFlap],
-        "flap" ("down": Value::Span, "up": Value::Span) Given "a silent cut that comes and goes"
+        "flap" ("down": Value::Span, "up": Value::Span) Given "Alternates between a silent `cut` and a healthy link"
             => Fault::Flap { down: given.interval("down"), up: given.interval("up"), route: given.route() };
     }
 
-    /// The senders have no route: who dials gets an error at once; connections in place hang.
+    /// Removes the senders' route: new connections fail immediately, and established ones hang.
     RouteLost {
-        /// Which packets.
+        /// Affected packets.
         route: Route,
-        /// What the routing table says.
+        /// Type of the routing table entry.
         kind: LostRoute,
     } hits Route(route) {
         says: format!("route lost ({}) {}", kind.word(), route.text(names)),
@@ -201,13 +207,14 @@ faults! {
         rounds: [],
         drawn: [RouteLost],
         "route-lost" ("kind": Value::Words(|| named(LostRoute::WORDS))) Given
-            "who dials is told at once; connections in place hang"
+            "Removes the route: new connections fail immediately, established ones hang"
             => Fault::RouteLost { kind: given.word("kind", LostRoute::WORDS), route: given.route() };
     }
 
-    /// The network interface of the host is down: who dials there gets an error at once, everybody else hears nothing of it.
+    /// Takes a host's network interface down. Its own connection attempts fail immediately; other hosts get no
+    /// response.
     LinkDown {
-        /// Whose.
+        /// Target host.
         host: HostSelector,
     } hits Host(host) {
         says: format!("link down at {}", names.host_text(*host)),
@@ -215,16 +222,17 @@ faults! {
         simpler: vec![Fault::cut(Route::mutual(vec![Place::Host(*host)], vec![]))],
         rounds: [],
         drawn: [LinkDown],
-        "link-down" () Given "who dials there is told at once; all others hear nothing" => Fault::LinkDown { host: given.host() };
+        "link-down" () Given "Takes the host's interface down: its own connection attempts fail immediately, other hosts get no \
+             response" => Fault::LinkDown { host: given.host() };
     }
 
-    /// The resolver of a host answers wrongly for the name of another one. Connections in place stay.
+    /// Makes a host's resolver answer wrongly for another host's name. Established connections are unaffected.
     Dns {
-        /// Whose resolver.
+        /// Host whose resolver is faulty.
         host: HostSelector,
-        /// The host whose name is asked for.
+        /// Host whose name is looked up.
         name: HostId,
-        /// What the resolver says.
+        /// The resolver's answer.
         answer: DnsAnswer,
     } hits Host(host), HostId(name), Answer(answer) {
         says: format!("DNS at {} says of {}: {}", names.host_text(*host), names.of_host(*name), text::answer(*answer, names)),
@@ -233,16 +241,18 @@ faults! {
         rounds: [],
         drawn: [Dns],
         "dns" ("name": Value::Host, "answer": Value::Host) Given
-            "the resolver of `host` answers wrongly for the `name` of another: with a host, `error`, `timeout` or `stale`. New connections go to the other host, fail at once, fail after 10 s, or go to an address that nobody has. Those in place stay"
+            "Makes `host` resolve `name` wrongly. `answer` is another host, `error` (fails immediately), \
+             `timeout` (fails after 10 s) or `stale` (an unused address). Established connections are unaffected"
             => {
                 let (name, answer) = (given.named_host("name"), given.answer("answer"));
                 Fault::Dns { host: given.host(), name: name?, answer: answer? }
             };
     }
 
-    /// `kill -9`, and no restart for the fault's duration; then the supervisor takes over as after any exit.
+    /// Kills a process with SIGKILL and keeps it down for the fault's duration. The supervisor then restarts it as
+    /// after any exit.
     Kill {
-        /// Who.
+        /// Target process.
         process: ProcessSelector,
     } hits Process(process) {
         says: format!("kill {}", names.process(*process)),
@@ -250,16 +260,16 @@ faults! {
         simpler: vec![],
         rounds: [],
         drawn: [Kill, KillMirror],
-        "kill" ("signal": Value::Words(|| vec!["9", "KILL", "SIGKILL"])) Restart "`kill -9` and held down"
+        "kill" ("signal": Value::Words(|| vec!["9", "KILL", "SIGKILL"])) Restart "Sends SIGKILL and keeps the process down"
             => { given.takes_only("signal", &["9", "KILL", "SIGKILL"])?; Fault::Kill { process: given.process } };
     }
 
-    /// SIGTERM, as `systemctl stop` sends it: a broker hands its leaderships over and closes its logs before it ends. No restart
-    /// for the fault's duration.
+    /// Sends SIGTERM, like `systemctl stop`, and keeps the process down for the fault's duration. A broker hands over
+    /// its leaderships and closes its logs before it exits.
     Stop {
-        /// Who.
+        /// Target process.
         process: ProcessSelector,
-        /// How long it may take; then SIGKILL (`TimeoutStopSec`).
+        /// Time until SIGKILL (`TimeoutStopSec`).
         grace: Span,
     } hits Process(process) {
         says: format!("stop {} (SIGTERM, SIGKILL after {})", names.process(*process), say_span(*grace)),
@@ -268,17 +278,18 @@ faults! {
         rounds: [grace],
         drawn: [Stop],
         "stop" ("grace": Value::Span) Restart
-            "SIGTERM and held down; SIGKILL after `grace` (90 s, or the fault's length if that is less). A broker hands its leaderships over and closes its logs first"
+            "Sends SIGTERM and keeps the process down; a broker does a controlled shutdown. SIGKILL follows \
+             after `grace` (default 90 s, or the fault's duration if shorter)"
             => Fault::Stop { process: given.process, grace: given.grace() };
     }
 
-    /// `systemctl restart`: SIGTERM, and a start as soon as the process has ended and `delay` has passed.
+    /// Sends SIGTERM, like `systemctl restart`, and starts the process again `delay` after it exits.
     Restart {
-        /// Who.
+        /// Target process.
         process: ProcessSelector,
-        /// How long it may take to end; then SIGKILL.
+        /// Time until SIGKILL.
         grace: Span,
-        /// How long it stays down.
+        /// Downtime after the exit.
         delay: Span,
     } hits Process(process) {
         says: text::restart(&names.process(*process), *grace, *delay),
@@ -286,13 +297,13 @@ faults! {
         simpler: vec![Fault::Kill { process: *process }],
         rounds: [grace, delay],
         drawn: [Restart, RollingRestart],
-        "restart" ("grace": Value::Span, "delay": Value::Span) Free "SIGTERM, and started again `delay` after it has ended"
+        "restart" ("grace": Value::Span, "delay": Value::Span) Free "Sends SIGTERM and restarts the process `delay` after it exits"
             => { let (grace, delay) = given.grace_and_delay()?; Fault::Restart { process: given.process, grace, delay } };
     }
 
-    /// SIGSTOP, and SIGCONT at the end. The kernel goes on accepting connections and acknowledging data.
+    /// Sends SIGSTOP, and SIGCONT at the end. The kernel keeps accepting connections and acknowledging data.
     Pause {
-        /// Who.
+        /// Target process.
         process: ProcessSelector,
     } hits Process(process) {
         says: format!("pause {}", names.process(*process)),
@@ -300,16 +311,16 @@ faults! {
         simpler: vec![],
         rounds: [],
         drawn: [Pause],
-        "pause" () Given "SIGSTOP; the kernel goes on accepting connections and data" => Fault::Pause { process: given.process };
+        "pause" () Given "Sends SIGSTOP. The kernel keeps accepting connections and data" => Fault::Pause { process: given.process };
     }
 
-    /// The process stands still again and again, as under a garbage collector that cannot keep up; it begins with a pause.
+    /// Pauses a process repeatedly, like an overloaded garbage collector. It starts with a pause.
     Gc {
-        /// Who.
+        /// Target process.
         process: ProcessSelector,
-        /// How long each pause lasts.
+        /// Length of each pause.
         pause: Span,
-        /// From the beginning of one pause to that of the next; longer than `pause`.
+        /// Interval between the starts of two pauses; longer than `pause`.
         period: Span,
     } hits Process(process) {
         says: format!("pauses of {}: {} every {}", names.process(*process), say_span(*pause), say_span(*period)),
@@ -317,15 +328,15 @@ faults! {
         simpler: vec![Fault::Pause { process: *process }],
         rounds: [pause, period],
         drawn: [Gc],
-        "gc" ("pause": Value::Span, "period": Value::Span) Given "pauses of that length, again and again"
+        "gc" ("pause": Value::Span, "period": Value::Span) Given "Pauses the process for `pause` every `period`"
             => { let (pause, period) = given.pauses(); Fault::Gc { process: given.process, pause, period } };
     }
 
-    /// The process gets too little of the CPU: every input keeps it busy for `delay`, and the others wait meanwhile.
+    /// Starves a process of CPU: each input takes `delay` to handle, and other inputs queue up.
     Cpu {
-        /// Who.
+        /// Target process.
         process: ProcessSelector,
-        /// Time of an input.
+        /// Processing time per input.
         delay: Span,
     } hits Process(process) {
         says: format!("busy CPU of {}: {} an input", names.process(*process), say_span(*delay)),
@@ -333,13 +344,14 @@ faults! {
         simpler: vec![Fault::Pause { process: *process }],
         rounds: [delay],
         drawn: [Cpu],
-        "cpu" ("delay": Value::Span) Given "every input keeps the process busy for so long, and the others wait"
+        "cpu" ("delay": Value::Span) Given "Starves the process of CPU: each input takes `delay`, and the rest queue up"
             => Fault::Cpu { process: given.process, delay: given.positive("delay") };
     }
 
-    /// A broker's ZooKeeper client reports AuthFailed although its session is alive, once, at the beginning: SASL fails late.
+    /// Makes a broker's ZooKeeper client report AuthFailed once although its session is alive, as after a late SASL
+    /// failure.
     AuthFailed {
-        /// Whose.
+        /// Target broker.
         process: ProcessSelector,
     } hits Process(process) {
         says: format!("late AuthFailed at {}", names.process(*process)),
@@ -347,26 +359,26 @@ faults! {
         simpler: vec![],
         rounds: [],
         drawn: [AuthFailed],
-        "auth-failed" () Free "a broker's ZooKeeper client reports AuthFailed although its session lives, once"
+        "auth-failed" () Free "Makes a broker's ZooKeeper client report AuthFailed once, although its session is alive"
             => Fault::AuthFailed { process: given.process };
     }
 
-    /// An operator deletes `/controller` by hand, to have a controller elected, once, at the beginning.
+    /// An operator deletes `/controller` once, to force a controller election.
     DeleteController hits Cluster {
         says: format!("an operator deletes /controller{}", names.of_cluster()),
         writes: vec![],
         simpler: vec![],
         rounds: [],
         drawn: [DeleteController],
-        "delete-controller" () Free "an operator deletes `/controller`, once" => Fault::DeleteController;
+        "delete-controller" () Free "Deletes `/controller` to force a controller election" => Fault::DeleteController;
     }
 
-    /// An operator fails over to a cluster: the clients that stand by there begin, each after a time of its own between these two, which
-    /// caches of names and a start take.
+    /// An operator fails over to a cluster. Each of its standby clients starts after its own delay between `first` and
+    /// `last`, which models DNS caches and start-up time.
     FailOver {
-        /// The first one.
+        /// Shortest delay.
         first: Span,
-        /// The last one.
+        /// Longest delay.
         last: Span,
     } hits Cluster {
         says: text::fail_over(*first, *last, names),
@@ -375,15 +387,15 @@ faults! {
         rounds: [],
         drawn: [],
         "fail-over" ("within": Value::Spans) Free
-            "an operator fails over to a cluster: the clients that stand by there begin, spread over that time, such as `30s..90s`"
+            "Fails over to a cluster: its standby clients start, spread over `within`, such as `30s..90s`"
             => { let (first, last) = given.within()?; Fault::FailOver { first, last } };
     }
 
-    /// The host loses power, with what its page cache holds; it is back at the end.
+    /// Cuts power to a host, which loses its page cache. It boots again when the fault ends.
     HostCrash {
-        /// Which.
+        /// Target host.
         host: HostSelector,
-        /// What becomes of what was written and not fsynced.
+        /// Fate of data that was written but not fsynced.
         unsynced: Unsynced,
     } hits Host(host) {
         says: format!("host crash of {}{}", names.host_text(*host), unsynced.text()),
@@ -392,17 +404,18 @@ faults! {
         rounds: [],
         drawn: [HostCrash, SiteCrash],
         "host-crash" ("unsynced": Value::Words(|| named(Unsynced::WORDS))) Restart
-            "power loss: of what was not fsynced a beginning is left (`torn`), nothing (`lose`), or all (`keep`)"
+            "Cuts the power. Data that was not fsynced survives partly (`torn`), not at all (`lose`) or fully \
+             (`keep`)"
             => Fault::HostCrash { host: given.host(), unsynced: given.word("unsynced", Unsynced::WORDS) };
     }
 
-    /// Completions of the disk come later. Writes end in the page cache and cost nothing before the next fsync.
+    /// Adds disk latency. Writes go to the page cache and cost nothing until the next fsync.
     SlowDisk {
-        /// Whose.
+        /// Target host.
         host: HostSelector,
-        /// How much later a read ends.
+        /// Latency added to a read.
         read: Span,
-        /// How much later an fsync ends.
+        /// Latency added to an fsync.
         sync: Span,
     } hits Host(host) {
         says: text::slow_disk(&names.host_text(*host), *read, *sync),
@@ -411,19 +424,19 @@ faults! {
         rounds: [read, sync],
         drawn: [SlowDisk],
         "slow-disk" or "disk-slow" ("latency": Value::Span, "read": Value::Span, "sync": Value::Span) Given
-            "completions come later: all by `latency`, or reads and fsyncs apart"
+            "Adds disk latency: `latency` for all operations, or `read` and `sync` separately"
             => { let (read, sync) = given.latencies(); Fault::SlowDisk { host: given.host(), read, sync } };
     }
 
-    /// The disk transfers no more than this (`io.max`). At least one bound is given.
+    /// Throttles a disk (`io.max`). At least one limit is set.
     DiskRate {
-        /// Whose.
+        /// Target host.
         host: HostSelector,
-        /// Bytes a second that are read.
+        /// Read limit in bytes per second.
         read: Option<u64>,
-        /// Bytes a second that an fsync writes.
+        /// Write limit for fsyncs, in bytes per second.
         write: Option<u64>,
-        /// Requests a second.
+        /// Limit in requests per second.
         iops: Option<u32>,
     } hits Host(host) {
         says: text::disk_rate(&names.host_text(*host), *read, *write, *iops),
@@ -432,13 +445,13 @@ faults! {
         rounds: [],
         drawn: [LimitDisk],
         "limit-disk" or "disk-rate" ("read": Value::RateOfBytes, "write": Value::RateOfBytes, "iops": Value::Whole) Given
-            "an upper bound, as of `io.max`, such as `read: 10MB/s`"
+            "Throttles the disk like `io.max`, such as `read: 10MB/s`"
             => { let (read, write, iops) = given.bounds(); Fault::DiskRate { host: given.host(), read, write, iops } };
     }
 
-    /// Nothing on the disk completes.
+    /// Stalls all I/O on a disk.
     StallDisk {
-        /// Whose.
+        /// Target host.
         host: HostSelector,
     } hits Host(host) {
         says: format!("stalled disk of {}", names.host_text(*host)),
@@ -446,20 +459,21 @@ faults! {
         simpler: vec![],
         rounds: [],
         drawn: [StallDisk],
-        "stall-disk" or "disk-stall" () Given "nothing completes" => Fault::StallDisk { host: given.host() };
+        "stall-disk" or "disk-stall" () Given "Stalls all disk I/O" => Fault::StallDisk { host: given.host() };
     }
 
-    /// Operations of the disk fail.
+    /// Makes disk operations fail.
     FailDisk {
-        /// Whose.
+        /// Target host.
         host: HostSelector,
-        /// Only this path of a broker's `log.dirs`, which then is a file system of its own; all of its operations fail with EIO.
+        /// Restricts the fault to this entry of a broker's `log.dirs`, treated as a separate file system. All of its
+        /// operations fail with EIO.
         dir: Option<String>,
-        /// How they fail.
+        /// Error that operations return.
         errno: Errno,
-        /// Which fail.
+        /// Operations that fail.
         ops: DiskOps,
-        /// How many of them; writes fail all or not at all.
+        /// Share of operations that fail. Writes either all fail or all succeed.
         share: Share,
     } hits Host(host) {
         says: text::fail_disk(&names.host_text(*host), dir.as_deref(), *errno, *ops, *share),
@@ -474,13 +488,14 @@ faults! {
         "fail-disk" or "disk-error" (
             "errno": Value::Words(|| named(Errno::WORDS)), "ops": Value::List(&Value::Words(|| vec!["read", "write", "sync"])),
             "percent": Value::Share, "dir": Value::Text
-        ) Given "operations fail; with `dir: /path` one of a broker's `log.dirs`, as if it were a file system of its own; Kafka keeps it offline until a restart, so the broker gets SIGTERM when the fault ends"
+        ) Given "Makes disk operations fail. `dir: /path` fails only that entry of a broker's `log.dirs`; Kafka keeps \
+             it offline until a restart, so the broker gets SIGTERM when the fault ends"
             => given.fail_disk()?;
     }
 
     /// The disk is full except for `leave` bytes.
     FillDisk {
-        /// Whose.
+        /// Target host.
         host: HostSelector,
         /// Bytes left.
         leave: u64,
@@ -491,14 +506,14 @@ faults! {
         milder: vec![Fault::FillDisk { host: *host, leave: 0 }],
         rounds: [],
         drawn: [FillDisk],
-        "fill-disk" or "disk-full" ("leave": Value::Size) Given "ENOSPC once load has taken the rest, such as `leave: 10MB`"
+        "fill-disk" or "disk-full" ("leave": Value::Size) Given "Fills the disk except for `leave`, such as `10MB`; after that, writes get ENOSPC"
             => Fault::FillDisk { host: given.host(), leave: given.size("leave")? };
     }
 
-    /// The index files of a broker's logs are damaged, once, at the beginning: its next start reads all its logs and builds them anew,
-    /// even after a clean shutdown.
+    /// Corrupts a broker's index files once. On its next start it reads all logs and rebuilds the indexes, even after a
+    /// clean shutdown.
     DamageIndexes {
-        /// Whose.
+        /// Target broker.
         process: ProcessSelector,
     } hits Process(process) {
         says: format!("damaged index files of {}", names.process(*process)),
@@ -507,13 +522,15 @@ faults! {
         rounds: [],
         drawn: [DamageIndexes],
         "damage-indexes" or "damage-file" ("file": Value::Words(|| vec!["indexes"])) Free
-            "of a broker: its next start reads all logs and builds their indexes anew, even after a clean shutdown"
+            "Corrupts a broker's indexes: its next start reads all logs to rebuild them, even after a clean \
+             shutdown"
             => { given.takes_only("file", &["indexes"])?; Fault::DamageIndexes { process: given.process } };
     }
 
-    /// `kill -9` of a broker, controller or ZooKeeper server, and at the end it starts with an empty disk, under the same id: a pod whose volume did not come along.
+    /// Kills a broker, controller or ZooKeeper server, and restarts it at the end with the same id and an empty disk,
+    /// like a pod rescheduled without its volume.
     LoseDisk {
-        /// Whose.
+        /// Target server.
         process: ProcessSelector,
     } hits Process(process) {
         says: format!("lost disk of {}", names.process(*process)),
@@ -522,15 +539,18 @@ faults! {
         rounds: [],
         drawn: [LoseDisk, ReplaceController],
         "lose-disk" () Restart
-            "of a broker, controller or ZooKeeper server: `kill -9` and held down; it starts again with an empty disk, under its old id, as a pod without its volume does. An empty ZooKeeper server votes like any other: with one that had missed transactions it can outvote who has them. So does an empty controller, unless `initial_controllers` are given: then it has no vote"
+            "Kills a broker, controller or ZooKeeper server and restarts it with its old id and an empty disk, \
+             like a pod without its volume. An empty ZooKeeper server or controller still votes, so it can help \
+             elect a leader that lacks committed data. With `initial_controllers`, an empty controller has no \
+             vote"
             => Fault::LoseDisk { process: given.server() };
     }
 
-    /// The wall clock jumps, and back at the end.
+    /// Steps the wall clock, and steps it back at the end.
     ClockJump {
-        /// Whose.
+        /// Target host.
         host: HostSelector,
-        /// Nanoseconds; positive is into the future.
+        /// Offset in nanoseconds; positive is forward.
         by_ns: i64,
     } hits Host(host) {
         says: format!("clock of {} jumps by {}", names.host_text(*host), say_signed_span(*by_ns)),
@@ -538,13 +558,13 @@ faults! {
         simpler: vec![],
         rounds: [],
         drawn: [ClockJump],
-        "clock-jump" ("by": Value::SignedSpan) Given "the wall clock jumps, and back at the end"
+        "clock-jump" ("by": Value::SignedSpan) Given "Steps the wall clock, and steps it back at the end"
             => Fault::ClockJump { host: given.host(), by_ns: given.signed_span("by")? };
     }
 
-    /// Wall and monotonic clock run faster by this much.
+    /// Makes the wall clock and the monotonic clock drift.
     ClockDrift {
-        /// Whose.
+        /// Target host.
         host: HostSelector,
         /// Parts per million; negative is slower.
         ppm: i32,
@@ -554,17 +574,17 @@ faults! {
         simpler: vec![],
         rounds: [],
         drawn: [ClockDrift],
-        "clock-drift" ("by": Value::Drift) Given "both clocks run too fast, or too slow, such as `by: 100ppm`"
+        "clock-drift" ("by": Value::Drift) Given "Makes the wall and monotonic clocks run fast or slow, such as `by: 100ppm`"
             => Fault::ClockDrift { host: given.host(), ppm: given.drift("by")? };
     }
 
-    /// The wall clock jumps there and back, again and again; at the end it is where it was.
+    /// Steps the wall clock back and forth repeatedly, and restores it at the end.
     ClockStrobe {
-        /// Whose.
+        /// Target host.
         host: HostSelector,
-        /// Nanoseconds; positive is into the future.
+        /// Offset in nanoseconds; positive is forward.
         by_ns: i64,
-        /// From one jump to the next.
+        /// Interval between steps.
         period: Span,
     } hits Host(host) {
         says: text::clock_strobe(&names.host_text(*host), *by_ns, *period),
@@ -572,25 +592,25 @@ faults! {
         simpler: vec![Fault::ClockJump { host: *host, by_ns: *by_ns }],
         rounds: [period],
         drawn: [ClockStrobe],
-        "clock-strobe" ("by": Value::SignedSpan, "period": Value::Span) Given "the wall clock jumps there and back"
+        "clock-strobe" ("by": Value::SignedSpan, "period": Value::Span) Given "Steps the wall clock back and forth every `period`"
             => {
                 let (by_ns, period) = (given.signed_span("by"), given.interval("period"));
                 Fault::ClockStrobe { host: given.host(), by_ns: by_ns?, period }
             };
     }
 
-    /// Both ends of every connection on the route get RST, once, at the beginning. New connections work.
+    /// Sends RST once to both ends of every connection on the route. New connections work.
     ResetConnections(route: Route) hits Route(route) {
         says: format!("reset connections {}", route.text(names)),
         writes: vec![],
         simpler: vec![],
         rounds: [],
         drawn: [Reset, HostReset],
-        "reset-connections" or "reset" () Free "RST at both ends, once" => Fault::ResetConnections(given.route());
+        "reset-connections" or "reset" () Free "Sends RST to both ends of every open connection, once" => Fault::ResetConnections(given.route());
     }
 
-    /// An operator makes these ZooKeeper servers an ensemble of their own: they are restarted with `server.N` lines for one
-    /// another only, and at the end with the old lines. Two sites that both do this have two ensembles.
+    /// An operator restarts these ZooKeeper servers as a separate ensemble, with `server.N` lines for each other only,
+    /// and restores the old lines at the end. If two sites both do this, there are two ensembles.
     Reconfigure {
         /// The servers, ascending.
         servers: Vec<Sid>,
@@ -601,17 +621,18 @@ faults! {
         rounds: [],
         drawn: [],
         "reconfigure" ("zookeeper": Value::List(&Value::Whole)) Given
-            "these ZooKeeper servers are restarted as an ensemble of their own, and at the end with the old lines"
+            "Restarts these ZooKeeper servers as a separate ensemble, and restores their configuration at the \
+             end"
             => Fault::Reconfigure { servers: given.servers()? };
     }
 
-    /// The name by which clients find their cluster leads to another one, and at the end back again. Each client learns of it after a time
-    /// of its own between these two, which caches of names take. Who is connected stays; who starts again, or knows no broker any more and
-    /// looks the name up anew, is a client of that cluster from then on.
+    /// Points the clients' bootstrap DNS name at another cluster until the fault ends. Each client sees the change
+    /// after its own delay between `first` and `last`, which models DNS caches. Connected clients stay. A client
+    /// switches when it restarts, or when it runs out of known brokers and resolves the name again.
     Redirect {
-        /// The first one.
+        /// Shortest delay.
         first: Span,
-        /// The last one.
+        /// Longest delay.
         last: Span,
     } hits Cluster {
         says: text::redirect(*first, *last, names),
@@ -620,16 +641,18 @@ faults! {
         rounds: [],
         drawn: [],
         "redirect" ("within": Value::Spans) Free
-            "the name by which clients find their cluster leads to `cluster`, and back at the end if `for` is given; caches know it within that time. Who is connected stays; who starts again is a client of that cluster, and so is who runs out of brokers and has `metadata.recovery.strategy: rebootstrap`"
+            "Points the clients' bootstrap DNS name at `cluster`, and back after `for` if set; caches expire \
+             over `within`. Connected clients stay. A client switches when it restarts, or when it runs out of \
+             brokers and has `metadata.recovery.strategy: rebootstrap`"
             => { let (first, last) = given.within()?; Fault::Redirect { first, last } };
     }
 
-    /// An operator moves the clients home by plan: those elsewhere stop, mirrors copy what is left, and those of the cluster begin, each
-    /// after a time of its own between these two.
+    /// An operator performs a planned failback: clients of other clusters stop, mirrors copy the remaining records, and
+    /// each client of this cluster starts after its own delay between `first` and `last`.
     FailBack {
-        /// The first one.
+        /// Shortest delay.
         first: Span,
-        /// The last one.
+        /// Longest delay.
         last: Span,
     } hits Cluster {
         says: text::fail_back(*first, *last, names),
@@ -638,13 +661,14 @@ faults! {
         rounds: [],
         drawn: [],
         "fail-back" ("within": Value::Spans) Free
-            "an operator moves the clients to a cluster by plan: those elsewhere are told to stop, mirrors into the cluster copy what is left, then its own begin, spread over that time"
+            "Planned failback to a cluster: clients elsewhere stop, mirrors into it drain, then its own clients \
+             start, spread over `within`"
             => { let (first, last) = given.within()?; Fault::FailBack { first, last } };
     }
 
-    /// An operator starts what stands by.
+    /// An operator starts a standby process.
     Start {
-        /// Who.
+        /// Target process.
         process: ProcessSelector,
     } hits Process(process) {
         says: format!("start {}", names.process(*process)),
@@ -652,14 +676,14 @@ faults! {
         simpler: vec![],
         rounds: [],
         drawn: [],
-        "start" () Free "an operator starts a process that stands by, such as a worker of a mirror with `begins: by-hand`"
+        "start" () Free "Starts a standby process, such as a MirrorMaker worker with `begins: by-hand`"
             => Fault::Start { process: given.process };
     }
 
-    /// An operator lets a controller vote, with the disk that it has (`kafka-metadata-quorum.sh add-controller`), once. The tool runs where
-    /// the leader of the quorum is reached, and waits a minute for one.
+    /// An operator adds a controller, with its current disk, to the voters (`kafka-metadata-quorum.sh add-controller`).
+    /// The tool runs where it can reach the quorum leader, and waits up to a minute for one.
     AddController {
-        /// Which one.
+        /// Target controller.
         process: ProcessSelector,
     } hits Process(process) {
         says: format!("an operator adds {} to the voters", names.process(*process)),
@@ -668,13 +692,15 @@ faults! {
         rounds: [],
         drawn: [ChangeVoters, ReplaceController, UpgradeKraftVersion],
         "add-controller" () Free
-            "an operator lets a controller vote that has none (`kafka-metadata-quorum.sh add-controller`), once. It has to run and to have caught up"
+            "Adds a controller to the voters (`kafka-metadata-quorum.sh add-controller`). It must be running \
+             and caught up"
             => Fault::AddController { process: given.controller() };
     }
 
-    /// An operator takes the vote of a controller away, whatever disk it belongs to (`kafka-metadata-quorum.sh remove-controller`), once.
+    /// An operator removes a controller from the voters, whatever its directory id (`kafka-metadata-quorum.sh
+    /// remove-controller`).
     RemoveController {
-        /// Which one.
+        /// Target controller.
         process: ProcessSelector,
     } hits Process(process) {
         says: format!("an operator removes {} from the voters", names.process(*process)),
@@ -683,12 +709,12 @@ faults! {
         rounds: [],
         drawn: [ChangeVoters, ReplaceController, UpgradeKraftVersion],
         "remove-controller" () Free
-            "an operator takes a controller's vote away (`kafka-metadata-quorum.sh remove-controller`), once. The controller may be down or gone"
+            "Removes a controller from the voters (`kafka-metadata-quorum.sh remove-controller`). It may be down"
             => Fault::RemoveController { process: given.controller() };
     }
 
-    /// An operator makes it possible to add and remove voters (`kafka-features.sh upgrade --feature kraft.version=1`), once. The tool waits a minute
-    /// for a leader of the quorum.
+    /// An operator upgrades to a dynamic quorum (`kafka-features.sh upgrade --feature kraft.version=1`). The tool waits
+    /// up to a minute for a quorum leader.
     UpgradeKraftVersion hits Cluster {
         says: format!("an operator upgrades kraft.version to 1{}", names.of_cluster()),
         writes: vec![],
@@ -696,7 +722,8 @@ faults! {
         rounds: [],
         drawn: [UpgradeKraftVersion],
         "upgrade-kraft-version" () Free
-            "an operator makes it possible to add and remove voters (`kafka-features.sh upgrade --feature kraft.version=1`), once"
+            "Upgrades to a dynamic quorum, whose voters can be changed (`kafka-features.sh upgrade --feature \
+             kraft.version=1`)"
             => { given.quorum(); Fault::UpgradeKraftVersion };
     }
 }

@@ -1,4 +1,4 @@
-//! What the rows of the table say is so.
+//! Checks that the fault table agrees with the parser and the generator.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,7 +6,7 @@ use super::{Fault, Hits, Kind, Length};
 use crate::Scenario;
 use crate::chaos::{ChaosKind, ChaosProfile, Group, Needs};
 
-/// What is said of an entry with these fields, all errors in one text.
+/// Parses an entry with these fields and returns all its errors as one string.
 fn said_of(kind: &Kind, fields: &str) -> String {
     let scenario = Scenario::library("two-clusters").unwrap().seen_from(Default::default());
     let text = format!("{{at: 1s, fault: {}{fields}}}", kind.word);
@@ -15,7 +15,7 @@ fn said_of(kind: &Kind, fields: &str) -> String {
 }
 
 #[test]
-fn a_word_reads_the_fields_that_its_row_names() {
+fn each_kind_reads_the_fields_that_its_row_lists() {
     for kind in Kind::ALL {
         for param in kind.params {
             let said = said_of(kind, &format!(", {}: x", param.name));
@@ -24,7 +24,7 @@ fn a_word_reads_the_fields_that_its_row_names() {
         let said = said_of(kind, ", nobody-asks: 1");
         let valid =
             said.lines().find_map(|line| line.split_once("unknown field `nobody-asks`")?.1.split_once("valid: "));
-        // Longer lists are not told.
+        // Errors omit long lists of valid fields.
         let Some((_, valid)) = valid else {
             assert!(kind.params.len() > 12, "{}: {said}", kind.word);
             continue;
@@ -42,14 +42,14 @@ fn a_word_reads_the_fields_that_its_row_names() {
         let known: BTreeSet<&str> =
             [of_all, of_length, of_victim].into_iter().flatten().copied().chain(named).collect();
         let unnamed: Vec<&str> = valid.split(", ").filter(|field| !known.contains(field)).collect();
-        // It is asked for to say why there is none.
+        // `write` is only read to explain why it is unsupported.
         let excused = if kind.word == "slow-disk" { vec!["write"] } else { vec![] };
         assert_eq!(unnamed, excused, "the row of `{}` leaves these out", kind.word);
     }
 }
 
 #[test]
-fn words_are_there_once() {
+fn kind_names_are_unique() {
     let mut seen = BTreeSet::new();
     for kind in Kind::ALL {
         for word in [kind.word].iter().chain(kind.aliases) {
@@ -60,7 +60,7 @@ fn words_are_there_once() {
     }
 }
 
-/// What a kind draws, from a scenario that has all that it needs.
+/// Generates faults of this kind in a scenario that meets its prerequisite.
 fn drawn(kind: ChaosKind) -> Vec<Fault> {
     let scenario = Scenario::library(match kind.needs() {
         Needs::Mirrors => "mirror-wan-cut",
@@ -75,13 +75,13 @@ fn drawn(kind: ChaosKind) -> Vec<Fault> {
 }
 
 #[test]
-fn faults_are_drawn_by_the_kinds_that_their_rows_name() {
+fn faults_are_generated_by_the_kinds_that_their_rows_name() {
     let mut by_word: BTreeMap<&str, (&[ChaosKind], BTreeSet<ChaosKind>)> = BTreeMap::new();
     for kind in ChaosKind::ALL {
         let is_story = kind.groups().iter().any(|(group, _)| *group == Group::Stories);
         for fault in drawn(*kind) {
             let named = fault.drawn_as();
-            // A story is made of others' faults.
+            // A compound fault consists of faults of other kinds.
             assert!(is_story || named.contains(kind), "{kind:?} draws {fault:?}");
             by_word.entry(fault.word()).or_insert((named, BTreeSet::new())).1.insert(*kind);
         }
@@ -92,7 +92,7 @@ fn faults_are_drawn_by_the_kinds_that_their_rows_name() {
     }
     let written: BTreeSet<&str> = Kind::ALL.iter().map(|kind| kind.word).collect();
     let never: Vec<&str> = written.into_iter().filter(|word| !by_word.contains_key(word)).collect();
-    // The others are words for a cut or an impairment, or what operators do once.
+    // These are shorthands for a cut or an impairment, or one-off operator actions.
     let others = [
         "corrupt",
         "delay",

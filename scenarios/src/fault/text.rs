@@ -1,4 +1,4 @@
-//! Faults in words, for people.
+//! Human-readable descriptions of faults.
 
 use models::id::{HostId, Sid};
 use models::time::Span;
@@ -17,7 +17,7 @@ impl Route {
 }
 
 impl Ports {
-    /// `, port 9092`; nothing if all are meant.
+    /// Returns a suffix such as `, port 9092`; empty if all ports match.
     fn text(&self) -> String {
         let list =
             |ports: &[models::id::Port]| ports.iter().map(|port| port.0.to_string()).collect::<Vec<_>>().join("+");
@@ -32,7 +32,7 @@ impl Ports {
 }
 
 impl Mode {
-    /// ` (new connections refused)`; nothing for silence.
+    /// Returns a suffix such as ` (new connections refused)`; empty for a silent cut.
     pub(super) fn text(self) -> &'static str {
         match self {
             Self::Silent => "",
@@ -54,7 +54,7 @@ impl Unsynced {
 }
 
 impl Fault {
-    /// The whole of it in one line, such as `cut london <-> frankfurt`.
+    /// Returns a one-line description, such as `cut london <-> frankfurt`.
     pub fn text(&self, scenario: &Scenario) -> String {
         let deployment = scenario.deployment();
         self.said(&Names { scenario, deployment: &deployment })
@@ -129,7 +129,7 @@ pub(super) fn reconfigure(servers: &[Sid], names: &Names<'_>) -> String {
     format!("reconfigure {} as an ensemble of their own", servers.join("+"))
 }
 
-/// Names of what selectors select, in the words of scenario files.
+/// Formats selectors with the names that scenario files use.
 pub(crate) struct Names<'a> {
     pub(crate) scenario: &'a Scenario,
     pub(crate) deployment: &'a Deployment,
@@ -148,19 +148,19 @@ impl Names<'_> {
         self.in_cluster(own)
     }
 
-    /// ` of east`; nothing where there is one cluster only.
+    /// Returns a suffix such as ` of east`; empty if there is only one cluster.
     pub(super) fn of_cluster(&self) -> String {
         let cluster = &self.scenario.cluster_name;
         if cluster.is_empty() { String::new() } else { format!(" of {cluster}") }
     }
 
-    /// ` to east`; nothing where there is one cluster only.
+    /// Returns a suffix such as ` to east`; empty if there is only one cluster.
     fn to_cluster(&self) -> String {
         let cluster = &self.scenario.cluster_name;
         if cluster.is_empty() { String::new() } else { format!(" to {cluster}") }
     }
 
-    /// A name of the cluster, in full.
+    /// Prefixes a name with the cluster's name, if it has one.
     pub(crate) fn in_cluster(&self, name: String) -> String {
         let cluster = &self.scenario.cluster_name;
         if cluster.is_empty() { name } else { format!("{cluster}.{name}") }
@@ -184,7 +184,7 @@ impl Names<'_> {
         }
     }
 
-    /// A host for people: `controller's host`.
+    /// Formats a host for display: `controller's host`.
     pub(super) fn host_text(&self, selector: HostSelector) -> String {
         match selector {
             HostSelector::Host(_) => self.host(selector),

@@ -1,35 +1,35 @@
-//! The words that say how something goes wrong.
+//! Enumerated parameters of faults.
 
 use models::id::HostId;
 use serde::{Deserialize, Serialize};
 
-/// What stops packets, and what their senders learn of it.
+/// The packets that a partition drops, and the feedback that senders get.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Mode {
-    /// All packets are dropped; nobody is told.
+    /// All packets are dropped silently.
     #[default]
     Silent,
-    /// All packets are dropped, and each is answered by RST, as `reject with tcp reset` does: connections in place break, new
-    /// ones are refused.
+    /// All packets are dropped and answered with RST, like `reject with tcp reset`. Established connections break and
+    /// new ones are refused.
     Reset,
-    /// New connections are refused; those in place go on.
+    /// New connections are refused; established ones are unaffected.
     Refuse,
-    /// New connections get no answer; those in place go on (`ct state new drop`).
+    /// New connections get no response; established ones are unaffected (`ct state new drop`).
     NewOnly,
 }
 
 impl Mode {
-    /// The words for them in scenario files.
+    /// Names in scenario files.
     pub const WORDS: &[(&str, Self)] =
         &[("silent", Self::Silent), ("reset", Self::Reset), ("refuse", Self::Refuse), ("new-only", Self::NewOnly)];
 
-    /// The word for it.
+    /// Returns the name in scenario files.
     pub fn word(self) -> &'static str {
         word_of(Self::WORDS, self)
     }
 }
 
-/// The entry of a routing table that leads nowhere. Models do not tell the errors apart.
+/// Type of a null route. The models treat all of these errors alike.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LostRoute {
     /// EINVAL.
@@ -42,52 +42,52 @@ pub enum LostRoute {
 }
 
 impl LostRoute {
-    /// The words for them in scenario files.
+    /// Names in scenario files.
     pub const WORDS: &[(&str, Self)] =
         &[("blackhole", Self::Blackhole), ("unreachable", Self::Unreachable), ("prohibit", Self::Prohibit)];
 
-    /// The word for it.
+    /// Returns the name in scenario files.
     pub fn word(self) -> &'static str {
         word_of(Self::WORDS, self)
     }
 }
 
-/// What a resolver says.
+/// A faulty resolver's answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DnsAnswer {
-    /// The address of another host: whoever listens there on the same port is reached, and taken for the right one.
+    /// The address of another host. The client connects to the process on the same port there, unaware of the mix-up.
     Host(HostId),
-    /// An error, at once.
+    /// An immediate error.
     Error,
-    /// Nothing, until the resolver gives up.
+    /// No answer until the resolver times out.
     Timeout,
-    /// An address that the host had once and that nobody has now: what is sent there is lost.
+    /// A former address that is now unused, so packets sent to it are lost.
     Stale,
 }
 
-/// What becomes of data that was written and not fsynced, when the power goes.
+/// Effect of a power loss on data that was written but not fsynced.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Unsynced {
-    /// Nothing of it is left.
+    /// All of it is lost.
     Lose,
-    /// All of it is left, as with luck or a kernel that had just written back.
+    /// All of it survives, as if the kernel had just written it back.
     Keep,
-    /// A beginning of it is left, as long as chance has it.
+    /// A prefix of random length survives.
     #[default]
     Torn,
 }
 
 impl Unsynced {
-    /// The words for them in scenario files.
+    /// Names in scenario files.
     pub const WORDS: &[(&str, Self)] = &[("lose", Self::Lose), ("keep", Self::Keep), ("torn", Self::Torn)];
 
-    /// The word for it.
+    /// Returns the name in scenario files.
     pub fn word(self) -> &'static str {
         word_of(Self::WORDS, self)
     }
 }
 
-/// An error of a disk.
+/// A disk error.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Errno {
     /// EIO.
@@ -100,16 +100,16 @@ pub enum Errno {
 }
 
 impl Errno {
-    /// The words for them in scenario files.
+    /// Names in scenario files.
     pub const WORDS: &[(&str, Self)] = &[("EIO", Self::Io), ("ENOSPC", Self::NoSpace), ("EROFS", Self::ReadOnly)];
 
-    /// The word for it.
+    /// Returns the name in scenario files.
     pub fn word(self) -> &'static str {
         word_of(Self::WORDS, self)
     }
 }
 
-/// Operations of a disk.
+/// A set of disk operations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DiskOps {
     /// Reads.
@@ -121,24 +121,24 @@ pub struct DiskOps {
 }
 
 impl DiskOps {
-    /// All of them.
+    /// All operations.
     pub const ALL: Self = Self { read: true, write: true, sync: true };
-    /// Those that change something.
+    /// Writes and fsyncs.
     pub const WRITING: Self = Self { read: false, write: true, sync: true };
 
-    /// Those that can fail so: what can be read from a full or read-only file system can still be read.
+    /// Returns the operations that can fail with `errno`. Reads still work on a full or read-only file system.
     pub fn of(errno: Errno) -> Self {
         if errno == Errno::Io { Self::ALL } else { Self::WRITING }
     }
 
-    /// Their words in scenario files.
+    /// Returns the operations' names in scenario files.
     pub fn words(self) -> Vec<&'static str> {
         let all = [("read", self.read), ("write", self.write), ("sync", self.sync)];
         all.into_iter().filter(|(_, given)| *given).map(|(word, _)| word).collect()
     }
 }
 
-/// The word of a value in its table.
+/// Looks up a value's name in its keyword table.
 fn word_of<T: Copy + PartialEq>(words: &[(&'static str, T)], value: T) -> &'static str {
     words.iter().find(|(_, other)| *other == value).map_or("", |(word, _)| word)
 }

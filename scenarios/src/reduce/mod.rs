@@ -1,7 +1,8 @@
-//! What can be taken out of a scenario, and how it is made simpler, so that it stays a scenario: what shrinking knows of it.
+//! Operations that shrinking uses to simplify a scenario while keeping it valid.
 //!
-//! [`removal`] takes hosts, processes and sites out and renumbers whatever named the others; [`named`] lists the processes that a
-//! fault names, [`simpler`] its simpler forms, [`settings`] what is not the default; [`Scenario::is_sound`] says whether a file could say the result.
+//! [`removal`] removes hosts, processes and sites and renumbers the rest. [`named`] lists the processes that a fault
+//! names, [`simpler`] its simpler forms, and [`settings`] the non-default settings. [`Scenario::is_sound`] checks that
+//! the result can be written as a file.
 
 mod named;
 mod removal;
@@ -23,7 +24,7 @@ use crate::netem::{Correlated, Distribution};
 use crate::scenario::Scenario;
 
 impl Scenario {
-    /// Whether a scenario file can say this: it prints as a file that reads back as the same scenario.
+    /// Returns whether the scenario survives a round trip through a scenario file.
     pub fn is_sound(&self) -> bool {
         Self::parse("a reduced scenario", &self.to_yaml())
             .is_ok_and(|read| read == self.seen_from(ClusterId::default()))
@@ -31,8 +32,8 @@ impl Scenario {
 }
 
 impl Fault {
-    /// The same fault as a scenario file says it: no distribution of a jitter that is zero, nothing that overtakes a delay of
-    /// zero. What it does to packets is the same.
+    /// Normalises the fault as a scenario file would, dropping a distribution without jitter and reordering without a
+    /// delay. Its effect on packets is unchanged.
     #[must_use]
     pub fn as_written(mut self) -> Self {
         if let Self::Impair { netem, .. } = &mut self {

@@ -1,9 +1,9 @@
-//! Everything that names a process, for roles and for whatever else goes through them all.
+//! Access to the process selectors of a fault, for example to resolve roles.
 
 use crate::fault::{Fault, HostSelector, Named, Place, ProcessSelector, Route};
 
 impl Fault {
-    /// Everything that names a process, or a host by a process.
+    /// Returns all process selectors, including those that select a host.
     pub fn processes_mut(&mut self) -> Vec<&mut ProcessSelector> {
         fn of_host(host: &mut HostSelector) -> Option<&mut ProcessSelector> {
             if let HostSelector::Of(process) = host { Some(process) } else { None }

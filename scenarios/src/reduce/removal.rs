@@ -1,4 +1,4 @@
-//! Taking hosts and processes out of a scenario.
+//! Removal of hosts and processes from a scenario.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,35 +14,35 @@ use crate::scenario::Scenario;
 use crate::topology::SiteId;
 use crate::workload::ClientGroup;
 
-/// What is taken out of a scenario.
+/// The parts to remove from a scenario.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Removal {
-    /// These processes. A host that nobody is left on goes as well.
+    /// Processes to remove. A host that is left empty is removed too.
     pub processes: BTreeSet<ProcessId>,
-    /// These hosts, with everybody on them; the admin client moves to another host.
+    /// Hosts to remove, with their processes. The admin client moves to another host.
     pub hosts: BTreeSet<HostId>,
-    /// These clusters, with all their processes.
+    /// Clusters to remove, with their processes.
     pub clusters: BTreeSet<ClusterId>,
 }
 
 impl Removal {
-    /// One process.
+    /// Removes one process.
     pub fn process(process: ProcessId) -> Self {
         Self { processes: BTreeSet::from([process]), ..Self::default() }
     }
 
-    /// One of several clusters.
+    /// Removes one of several clusters.
     pub fn cluster(cluster: ClusterId) -> Self {
         Self { clusters: BTreeSet::from([cluster]), ..Self::default() }
     }
 
-    /// One host.
+    /// Removes one host.
     pub fn host(host: HostId) -> Self {
         Self { hosts: BTreeSet::from([host]), ..Self::default() }
     }
 }
 
-/// The new number of whatever stays, by its old one; `None` for what goes.
+/// Mapping from old ids to new ones; `None` for removed items.
 #[derive(Debug, Default)]
 pub(crate) struct Moves {
     pub(crate) sites: Vec<Option<SiteId>>,
@@ -53,11 +53,12 @@ pub(crate) struct Moves {
 }
 
 impl Scenario {
-    /// The scenario without some hosts and processes. Everything that named one of them names it no more: faults lose places and,
-    /// with the last one, go; connect strings, roll-back and monitors likewise. Replication factor and `min.insync.replicas`
-    /// fall together where brokers become too few for them.
+    /// Returns the scenario without some hosts and processes. References to them are dropped from faults, connect
+    /// strings, the rollback and monitors; a fault with no target left is removed. If too few brokers remain, the
+    /// replication factor and `min.insync.replicas` are lowered together.
     ///
-    /// `None` if no ZooKeeper server would be left, or of a Kafka cluster no broker. The result need not be sound otherwise.
+    /// Returns `None` if a cluster would have no metadata server or lose all its brokers. The result may still be
+    /// invalid in other ways.
     #[must_use]
     pub fn without(&self, removal: &Removal) -> Option<Self> {
         let deployment = self.deployment();
@@ -79,7 +80,8 @@ impl Scenario {
         Some(scenario)
     }
 
-    /// Without these clusters, and without faults that name their processes. The others keep their numbers. `None` if none is left.
+    /// Removes these clusters and the faults that target their processes, without renumbering the rest. Returns `None`
+    /// if no cluster is left.
     fn without_clusters(&self, gone: &BTreeSet<ClusterId>) -> Option<Self> {
         let left = self.cluster_ids().find(|id| !gone.contains(id))?;
         let mut scenario = if gone.contains(&self.cluster_id) { self.seen_from(left) } else { self.clone() };
@@ -88,7 +90,7 @@ impl Scenario {
         Some(scenario)
     }
 
-    /// Numbers the clusters by their positions again.
+    /// Renumbers the clusters consecutively.
     fn number_clusters(&mut self) {
         let ids: Vec<ClusterId> = self.cluster_ids().collect();
         let new = |old: ClusterId| ids.binary_search(&old).map_or(ClusterId(0), |index| ClusterId(index as u8));
@@ -100,8 +102,8 @@ impl Scenario {
         }
     }
 
-    /// The scenario with one replica less of each partition. `min.insync.replicas` falls with it unless `keep_min_isr`.
-    /// `None` if there is one replica only.
+    /// Returns the scenario with the replication factor lowered by one, or `None` if it is already 1.
+    /// `min.insync.replicas` is lowered too, unless `keep_min_isr` is set.
     #[must_use]
     pub fn with_fewer_replicas(&self, keep_min_isr: bool) -> Option<Self> {
         let factor = self.workload.replication_factor.checked_sub(1).filter(|factor| *factor > 0)?;
@@ -110,7 +112,7 @@ impl Scenario {
         Some(scenario)
     }
 
-    /// Lets no replication factor exceed the number of brokers.
+    /// Caps replication factors at the number of brokers.
     fn limit_replication(&mut self) {
         let brokers = u16::try_from(self.cluster.kafka.brokers.len()).unwrap_or(u16::MAX);
         let factor = self.workload.replication_factor.min(brokers);
@@ -129,7 +131,7 @@ impl Scenario {
             if config.default_replication_factor == before {
                 config.default_replication_factor = factor.into();
             }
-            // A value that is the default stays unless there are too few brokers for it: no option more than before.
+            // Keep a default value unless there are too few brokers for it, so that shrinking adds no option.
             let offsets = &mut config.offsets_topic_replication_factor;
             if *offsets > brokers || (*offsets == before && *offsets != default.offsets_topic_replication_factor) {
                 *offsets = (*offsets).min(factor.into());
@@ -172,7 +174,7 @@ impl Moves {
         }
     }
 
-    /// Takes its part out of the cluster that the scenario is seen from. `None` if too little would be left of it.
+    /// Applies the removal to the current cluster. Returns `None` if too little of it would remain.
     fn shrink_cluster(&self, scenario: &mut Scenario, deployment: &Deployment) -> Option<()> {
         let before = scenario.cluster.clone();
         scenario.cluster.zookeeper.servers.retain(|server| self.servers.contains_key(&server.sid));
@@ -219,7 +221,7 @@ impl Moves {
         }
     }
 
-    /// The mirrors that still have a worker, with those that stay.
+    /// Returns the mirrors that still have a worker, with their remaining workers.
     fn mirrors(&self, mirrors: &[Mirror], deployment: &Deployment) -> Vec<Mirror> {
         let left = |(index, mirror): (usize, &Mirror)| {
             let is_ours =
@@ -232,7 +234,7 @@ impl Moves {
         mirrors.iter().enumerate().filter_map(left).collect()
     }
 
-    /// Takes hosts and sites out, and gives the others their new numbers.
+    /// Removes hosts and sites, and renumbers the rest.
     fn renumber_topology(&self, scenario: &mut Scenario) {
         let old = std::mem::take(&mut scenario.topology);
         let kept = |id: usize| self.hosts.get(id).is_some_and(Option::is_some);
@@ -259,7 +261,8 @@ impl Moves {
         }
     }
 
-    /// Gives hosts their new numbers wherever a server or a client of the cluster stands. `None` if nobody could be host to the admin client.
+    /// Renumbers the hosts of the cluster's servers and clients. Returns `None` if no host is left for the admin
+    /// client.
     pub(crate) fn renumber_hosts(&self, scenario: &mut Scenario) -> Option<()> {
         let cluster = &mut scenario.cluster;
         for host in cluster.zookeeper.servers.iter_mut().map(|server| &mut server.host) {
@@ -288,7 +291,7 @@ impl Moves {
         Some(())
     }
 
-    /// No connect string names a server that is gone. One that would name nobody names everybody.
+    /// Drops removed servers from connect strings. A string left empty gets all remaining servers.
     fn forget_servers(&self, scenario: &mut Scenario) {
         let all: Vec<Sid> = scenario.cluster.zookeeper.servers.iter().map(|server| server.sid).collect();
         let brokers = scenario.cluster.kafka.brokers.iter_mut().map(|broker| &mut broker.zookeeper_connect);
@@ -301,7 +304,7 @@ impl Moves {
         }
     }
 
-    /// "Four brokers" are three when one was taken out.
+    /// Lowers expected server counts: four expected brokers become three if one was removed.
     fn lower_expectations(&self, before: &Cluster, scenario: &mut Scenario) {
         let brokers = (before.kafka.brokers.len() - self.brokers.len()) as u64;
         let servers = (before.zookeeper.servers.len() - self.servers.len()) as u64;
@@ -365,7 +368,7 @@ fn lower(bound: &mut Bound, by: u64) -> bool {
     true
 }
 
-/// New numbers for those that stay.
+/// Assigns consecutive ids to the items that remain.
 fn number<T>(stays: impl Iterator<Item = bool>, id: impl Fn(u16) -> T) -> Vec<Option<T>> {
     let mut next = 0;
     let number = |stays: bool| {
@@ -376,7 +379,7 @@ fn number<T>(stays: impl Iterator<Item = bool>, id: impl Fn(u16) -> T) -> Vec<Op
     stays.map(number).collect()
 }
 
-/// Leaves of each entry as many clients as stay.
+/// Reduces each client group to its remaining clients.
 fn thin<C>(groups: &mut Vec<ClientGroup<C>>, stays: &mut impl Iterator<Item = bool>) {
     groups.retain_mut(|group| {
         let left = stays.take(group.count.into()).filter(|stays| *stays).count();
@@ -386,7 +389,7 @@ fn thin<C>(groups: &mut Vec<ClientGroup<C>>, stays: &mut impl Iterator<Item = bo
 }
 
 impl Fault {
-    /// Gives whom it hits the new numbers. False if nobody is left to be hit.
+    /// Renumbers the fault's targets. Returns false if none is left.
     pub(crate) fn relocate(&mut self, moves: &Moves) -> bool {
         self.named_mut().into_iter().all(|named| match named {
             Named::Route(route) => route.relocate(moves),

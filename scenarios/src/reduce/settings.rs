@@ -1,4 +1,4 @@
-//! Whatever a scenario sets to something else than its default, one setting at a time.
+//! The non-default settings of a scenario, which can be reset one at a time.
 
 use models::defect::{Defect, Defects};
 use models::kafka::config::{BrokerConfig, ConsumerConfig, ProducerConfig};
@@ -15,61 +15,61 @@ use crate::scenario::{Restart, Scenario, Tcp};
 use crate::topology::{Clock, Disk, Host, Topology};
 use crate::units::Share;
 
-/// Something that does not have its default.
+/// A setting that differs from its default.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Setting {
-    /// An option of the brokers, all of them.
+    /// An option of all brokers.
     Broker(&'static str),
     /// An option of the ZooKeeper servers.
     ZooKeeper(&'static str),
     /// An option that only KRaft mode has.
     Quorum(&'static str),
-    /// An option of the producers of an entry, by its position.
+    /// An option of the producer entry with this index.
     Producer(usize, &'static str),
-    /// An option of the consumers of an entry.
+    /// An option of the consumer entry with this index.
     Consumer(usize, &'static str),
-    /// Kafka's version. Its defects stay, as switches.
+    /// Kafka's version. Resetting it keeps its known bugs as explicit flags.
     KafkaVersion,
-    /// ZooKeeper's version. Its defects stay, as switches.
+    /// ZooKeeper's version. Resetting it keeps its known bugs as explicit flags.
     ZooKeeperVersion,
-    /// A defect of Kafka that is on.
+    /// An enabled known bug of Kafka.
     KafkaDefect(Defect),
-    /// A defect of ZooKeeper that is on.
+    /// An enabled known bug of ZooKeeper.
     ZooKeeperDefect(Defect),
-    /// One of the expectations about gauges at the beginning, throughout and at the end, totals, and checks, by list and position.
+    /// An expectation, by list (steady state, throughout, at end, totals, checks) and index.
     Expectation(usize, usize),
     /// The bound on acknowledged records that may be lost.
     PermittedLosses,
-    /// A law that is known to be broken, by position.
+    /// An expected invariant violation, by index.
     KnownBreach(usize),
     /// The restart policy.
     Supervisor,
-    /// The time of a start.
+    /// Process start-up time.
     StartUp,
-    /// The kernels' TCP.
+    /// Kernel TCP settings.
     Tcp,
     /// The monitors.
     Monitoring,
-    /// What the operator does at the end.
+    /// Operator actions after the faults.
     Rollback,
-    /// Disk, clock and threads of a host, by its position.
+    /// Disk, clock and thread settings of the host with this index.
     Host(usize),
-    /// Everything of a link but its delay.
+    /// All settings of a link except its delay.
     Link(usize),
     /// The network within a site.
     Lan,
     /// The network within a host.
     Loopback,
-    /// The hottest partition.
+    /// Load skew towards the hottest partition.
     Skew,
-    /// Consumers that ask for the ends of their logs.
+    /// Consumers' polling of log end offsets.
     EndOffsets,
-    /// Topics that come about by being asked for.
+    /// Automatic topic creation.
     AutoCreation,
 }
 
 impl Scenario {
-    /// Everything that does not have its default, except sizes, times and the schedule.
+    /// Returns all non-default settings, except sizes, times and the schedule.
     pub fn settings(&self) -> Vec<Setting> {
         let mut all = vec![Setting::KafkaVersion, Setting::ZooKeeperVersion];
         all.extend(self.cluster.kafka.defects.iter().map(Setting::KafkaDefect));
@@ -77,7 +77,7 @@ impl Scenario {
         let Expect { steady_state, throughout, at_end, totals, checks, .. } = &self.expect;
         let expectations = [steady_state.len(), throughout.len(), at_end.len(), totals.len(), checks.len()];
         for (list, length) in expectations.into_iter().enumerate() {
-            // From the last, so that the positions of the others stay.
+            // Go backwards, so that removing one does not shift the remaining indices.
             all.extend((0..length).rev().map(|index| Setting::Expectation(list, index)));
         }
         all.extend((0..self.expect.known_breaches.len()).rev().map(Setting::KnownBreach));
@@ -109,7 +109,7 @@ impl Scenario {
 }
 
 impl Setting {
-    /// Gives it its default.
+    /// Resets the setting to its default.
     pub fn reset(&self, scenario: &mut Scenario) {
         let Scenario { cluster, workload, topology, expect, .. } = scenario;
         match self {

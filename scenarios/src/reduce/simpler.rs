@@ -1,4 +1,4 @@
-//! The simpler forms of a fault. Each is simpler in one respect and never leads back.
+//! Simpler forms of a fault. Each is simpler in one respect, and simplification never cycles.
 
 use models::time::Span;
 
@@ -9,8 +9,8 @@ use crate::scenario::Scenario;
 use crate::units::Share;
 
 impl Fault {
-    /// The fault in simpler words, the simplest first: a cut for what is a cut at times, in part or with an answer, a kill for a
-    /// crash of the host, one host for a site, one clause of netem less, one place of a list less, rounder numbers.
+    /// Returns simpler forms of the fault, the simplest first: a plain cut for an intermittent, partial or rejecting
+    /// one, a kill for a host crash, one host for a site, one netem clause or place fewer, and rounder numbers.
     pub fn simpler(&self, scenario: &Scenario) -> Vec<Self> {
         let mut forms = self.simpler_kinds(scenario);
         forms.extend(self.simpler_places(scenario));
@@ -19,7 +19,7 @@ impl Fault {
         forms
     }
 
-    /// Fewer places, and narrower ones.
+    /// Returns forms with fewer or narrower places.
     fn simpler_places(&self, scenario: &Scenario) -> Vec<Self> {
         let mut forms = Vec::new();
         let mut with = |change: &dyn Fn(Named<'_>)| {
@@ -63,7 +63,7 @@ impl Fault {
         forms
     }
 
-    /// With one number rounder.
+    /// Returns forms with one value rounded.
     fn rounder(&self) -> Vec<Self> {
         let mut forms = Vec::new();
         for index in 0..self.clone().measures_mut().len() {
@@ -84,7 +84,7 @@ impl Fault {
     }
 }
 
-/// Whom a kill of the process hits instead of a crash of the host; `None` if several stand there.
+/// Returns the process to kill in place of a host crash, or `None` if the host runs several.
 pub(crate) fn only_process(host: HostSelector, scenario: &Scenario) -> Option<ProcessSelector> {
     let host = match host {
         HostSelector::Of(process) => return Some(process),
@@ -95,7 +95,7 @@ pub(crate) fn only_process(host: HostSelector, scenario: &Scenario) -> Option<Pr
     on_it.next().filter(|_| on_it.next().is_none()).map(Process::selector)
 }
 
-/// Rounder numbers near `value`, the roundest first; none if it has one digit.
+/// Returns rounder numbers near `value`, the roundest first; none if it has one significant digit.
 pub fn round_values(value: u64) -> Vec<u64> {
     let mut rounder = Vec::new();
     let mut unit = 1u64;
@@ -113,13 +113,13 @@ pub fn round_values(value: u64) -> Vec<u64> {
     rounder
 }
 
-/// Rounder spans near `span`, the roundest first: one digit, then two, of its largest unit.
+/// Returns `span` rounded to one significant digit, then to two.
 pub fn round_spans(span: Span) -> Vec<Span> {
     round_values(span.as_ns()).into_iter().map(Span::from_ns).collect()
 }
 
 impl Route {
-    /// All ports for some, both ways for one, one place less, one host for a site.
+    /// Returns simpler routes: without a port filter, with one place fewer, with one host for a site, or bidirectional.
     fn simpler(&self, scenario: &Scenario) -> Vec<Self> {
         let mut forms = Vec::new();
         if self.ports != Ports::default() {
@@ -156,7 +156,7 @@ impl Route {
 }
 
 impl Netem {
-    /// With one clause less, or a simpler one.
+    /// Returns forms with one clause removed or simplified.
     pub(crate) fn simpler(&self) -> Vec<Self> {
         let clear: [fn(&mut Self); 9] = [
             |netem| {

@@ -1,4 +1,4 @@
-//! An entry of `schedule.faults`: one form for each word.
+//! Schema of an entry of `schedule.faults`, with one form per fault kind.
 
 use serde_json::{Value as Json, json};
 
@@ -13,14 +13,14 @@ pub(super) fn entry() -> Json {
 }
 
 fn form(kind: &'static Kind) -> Json {
-    let after = object([("fault", text("The `id` of a fault further up")), ("plus", span())]);
+    let after = object([("fault", text("The `id` of an earlier fault")), ("plus", span())]);
     let mut all = vec![
         ("fault", choice([kind.word].into_iter().chain(kind.aliases.iter().copied()))),
         ("at", span()),
-        ("after", json!({"anyOf": [text("The `id` of a fault further up"), after]})),
+        ("after", json!({"anyOf": [text("The `id` of an earlier fault"), after]})),
         ("for", if kind.length == Length::Free { span() } else { json!({"anyOf": [span(), choice([PERMANENT])]}) }),
         ("id", text("A name, for the schedule and for `after`")),
-        ("cluster", text("Whose, where there are several clusters")),
+        ("cluster", text("The target cluster, if there are several")),
     ];
     if kind.length == Length::Restart {
         all.extend([("restart_after", span()), ("restart-after", span())]);
@@ -81,7 +81,7 @@ fn victim(hits: Hits) -> Vec<(&'static str, Json)> {
 }
 
 #[test]
-fn a_form_says_what_a_value_looks_like() {
+fn a_form_gives_the_format_of_its_values() {
     let schema = super::schema();
     let forms = schema["$defs"]["fault"]["anyOf"].as_array().unwrap();
     let gc = forms.iter().find(|form| form["title"] == "gc").unwrap();

@@ -1,4 +1,4 @@
-//! What single values look like.
+//! Schemas of individual values.
 
 use serde_json::{Map, Value as Json, json};
 
@@ -6,7 +6,7 @@ use crate::expect::Unit;
 use crate::fault::{Param, Value};
 use crate::units::{self, Pattern};
 
-/// Nothing takes the value of a base away.
+/// `null` removes a value inherited from the base.
 const NOTHING: &str = "null";
 
 /// A map with these fields and no others.
@@ -15,12 +15,12 @@ pub(super) fn object<N: Into<String>>(fields: impl IntoIterator<Item = (N, Json)
     json!({"type": ["object", NOTHING], "properties": properties, "additionalProperties": false})
 }
 
-/// A map whose keys are names of the file's own.
+/// A map with user-defined keys.
 pub(super) fn each(value: Json) -> Json {
     json!({"type": ["object", NOTHING], "additionalProperties": value})
 }
 
-/// One, or a list.
+/// A single value or a list.
 pub(super) fn list(value: Json) -> Json {
     json!({"anyOf": [value.clone(), {"type": "array", "items": value}]})
 }
@@ -32,7 +32,7 @@ pub(super) fn text(description: &str) -> Json {
 
 /// One of these words.
 pub(super) fn choice<'a>(words: impl IntoIterator<Item = &'a str>) -> Json {
-    // A word that looks like a number is one to an editor.
+    // An editor parses a keyword that looks like a number as a number.
     let forms = |word: &'a str| [Some(json!(word)), word.parse::<u64>().ok().map(|number| json!(number))];
     json!({"enum": words.into_iter().flat_map(forms).flatten().collect::<Vec<_>>()})
 }
@@ -71,7 +71,7 @@ pub(super) fn bound(unit: Unit) -> Json {
 }
 
 impl Value {
-    /// What a text of it matches as a whole, where its form says anything.
+    /// Returns a regular expression for the whole value, if the type has a fixed format.
     fn pattern(self) -> Option<String> {
         let of = |pattern: Pattern| Some(units::pattern(pattern));
         match self {
@@ -87,7 +87,7 @@ impl Value {
         }
     }
 
-    /// An example, for who does not know the form.
+    /// Returns an example of the format.
     fn example(self) -> Option<&'static str> {
         match self {
             Self::Span => Some("15ms, 2.5s or 1m30s"),
@@ -101,14 +101,14 @@ impl Value {
         }
     }
 
-    /// The JSON Schema of it.
+    /// Returns the JSON Schema of this type.
     pub fn schema(self) -> Json {
         match self {
             Self::Spans => range(Self::Span),
             Self::Whole => json!({"type": ["integer", "string", NOTHING], "pattern": "^-?[0-9_]+$"}),
             Self::YesNo => json!({"enum": [true, false, "true", "false", null]}),
             Self::Text => text("A path"),
-            Self::Host => text("A host, or a word for what else there can be"),
+            Self::Host => text("A host or a keyword"),
             Self::Words(words) => choice(words()),
             Self::List(value) => list(value.schema()),
             Self::Map(params) => object(fields(params)),
@@ -121,7 +121,7 @@ impl Value {
     }
 }
 
-/// Fields with what they take.
+/// Returns each parameter's name and schema.
 pub(super) fn fields(params: &'static [Param]) -> impl Iterator<Item = (&'static str, Json)> {
     params.iter().map(|param| (param.name, param.value.schema()))
 }

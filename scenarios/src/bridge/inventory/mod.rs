@@ -1,4 +1,4 @@
-//! Real hosts, by the names that the scenario gives them.
+//! The inventory, which maps a scenario's host names to real hosts.
 //!
 //! ```yaml
 //! hosts:
@@ -11,7 +11,7 @@
 //!       broker1: {systemd: kafka}
 //! ```
 //!
-//! Hosts in Kubernetes are pods: `kafka1.lon: {kubernetes: kafka/kafka-0}`. Chaos Mesh works there, not the bridge.
+//! In Kubernetes, hosts are pods (`kafka1.lon: {kubernetes: kafka/kafka-0}`) and Chaos Mesh injects the faults.
 
 mod read;
 
@@ -25,57 +25,57 @@ use models::id::Port;
 /// Default JMX port of a broker.
 pub const JMX_PORT: Port = Port(9999);
 
-/// The real hosts of a scenario. Only these are ever reached.
+/// The real hosts of a scenario. The bridge never contacts any other host.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Inventory {
-    /// In the order of the file.
+    /// Hosts, in file order.
     pub hosts: Vec<RealHost>,
-    /// Those in Kubernetes, by the names that the scenario gives them. An inventory has either these or others.
+    /// Kubernetes pods by scenario host name. An inventory has either pods or hosts, never both.
     pub pods: BTreeMap<String, Pods>,
 }
 
 /// A real host.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RealHost {
-    /// What the scenario calls it.
+    /// Name of the host in the scenario.
     pub name: String,
-    /// How to get there.
+    /// Access method for running commands on the host.
     pub way: Way,
-    /// Where the other hosts reach it.
+    /// Addresses at which other hosts reach this one.
     pub addresses: Vec<IpAddr>,
-    /// The interface that has them.
+    /// Network interface that has those addresses.
     pub interface: String,
-    /// A directory on the disk that disk faults hit.
+    /// A directory on the disk that disk faults target.
     pub disk: Option<String>,
-    /// Where its servers listen, if not on the ports that scenarios name.
+    /// Port overrides: the scenario's port and the real one.
     pub ports: Vec<(Port, u16)>,
-    /// What runs there, by the names that the scenario gives them: `broker1`, `zk3`.
+    /// Processes on the host, by their scenario names (`broker1`, `zk3`).
     pub processes: Vec<(String, Service)>,
-    /// The command that starts an observer there, which is the scenario's clients of this host.
+    /// Command that starts an observer, which stands in for the scenario's clients on this host.
     pub observer: Option<String>,
 }
 
-/// The way to a host: a machine, and what on it is the host.
+/// Access method for a host: a machine, and optionally a namespace or container on it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Way {
-    /// What follows `ssh`; `None` is this machine.
+    /// SSH destination; `None` means the local machine.
     pub ssh: Option<String>,
-    /// What on that machine is the host.
+    /// Part of the machine that acts as the host.
     pub inside: Inside,
 }
 
-/// What on a machine is a host.
+/// Part of a machine that acts as a host.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Inside {
-    /// All of it.
+    /// The whole machine.
     Machine,
-    /// A network namespace, as `ip netns` names it.
+    /// A network namespace, as listed by `ip netns`.
     Netns(String),
     /// A container.
     Container(Engine, String),
 }
 
-/// What runs containers.
+/// A container engine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Engine {
     /// Docker.
@@ -85,7 +85,7 @@ pub enum Engine {
 }
 
 impl Engine {
-    /// Its command.
+    /// Returns the name of the engine's executable.
     pub fn command(self) -> &'static str {
         match self {
             Self::Docker => "docker",
@@ -94,53 +94,53 @@ impl Engine {
     }
 }
 
-/// How a process is found, and started again after it was ended.
+/// Method of finding a process and restarting it after it exits.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Service {
-    /// A unit of systemd.
+    /// A systemd unit.
     Systemd(String),
-    /// The first process of the container.
+    /// The container's init process.
     Container,
     /// Any process.
     Process {
-        /// How it is found.
+        /// Method of finding its PID.
         find: Find,
-        /// The shell command that starts it in the background; without one nobody starts it again.
+        /// Shell command that starts it in the background. Without one, the process cannot be restarted.
         start: Option<String>,
     },
 }
 
-/// How a process is found.
+/// Method of finding a process's PID.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Find {
-    /// Its id stands in this file.
+    /// Read the PID from this file.
     PidFile(String),
-    /// Its command line holds this text, and that of no other process on the host does.
+    /// Match this text, which must occur in the command line of exactly one process on the host.
     CommandLine(String),
 }
 
 impl Inventory {
-    /// Reads an inventory. `file_name` is for messages only.
+    /// Parses an inventory. `file_name` is used only in error messages.
     ///
     /// # Errors
-    /// Everything that is wrong with it, in the order of the lines.
+    /// Returns all errors, in line order.
     pub fn parse(file_name: &str, text: &str) -> Result<Self, Vec<ScenarioError>> {
         read::parse(file_name, text)
     }
 
-    /// The host of that name.
+    /// Returns the host with this name.
     pub fn host(&self, name: &str) -> Option<&RealHost> {
         self.hosts.iter().find(|host| host.name == name)
     }
 }
 
 impl RealHost {
-    /// Where a server listens that the scenario has on `port`.
+    /// Returns the real port for a port in the scenario.
     pub fn port(&self, port: Port) -> u16 {
         self.ports.iter().find(|(known, _)| *known == port).map_or(port.0, |(_, real)| *real)
     }
 
-    /// How a process is found and started.
+    /// Returns the service definition of a process.
     pub fn service(&self, process: &str) -> Option<&Service> {
         self.processes.iter().find(|(name, _)| name == process).map(|(_, service)| service)
     }

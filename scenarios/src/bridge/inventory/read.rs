@@ -1,4 +1,4 @@
-//! Inventory files.
+//! Parser for inventory files.
 
 use core::net::IpAddr;
 
@@ -10,7 +10,7 @@ use crate::ScenarioError;
 use crate::experiments::export::Pods;
 use crate::yaml::{self, Fields, Item};
 
-/// Servers whose ports may differ, by the words of the file.
+/// Ports that can be overridden, by their key in the file.
 const PORTS: [(&str, Port); 6] = [
     ("kafka", KAFKA_PORT),
     ("kafka_controller", CONTROLLER_PORT),
@@ -32,7 +32,7 @@ pub(super) fn parse(file_name: &str, text: &str) -> Result<Inventory, Vec<Scenar
                 inventory.hosts.push(host);
             }
             if !inventory.pods.is_empty() && !inventory.hosts.is_empty() {
-                item.error("either all hosts are in Kubernetes, or none is: Chaos Mesh reaches no others");
+                item.error("cannot mix Kubernetes pods with other hosts: Chaos Mesh only reaches pods");
                 break;
             }
         }
@@ -41,14 +41,14 @@ pub(super) fn parse(file_name: &str, text: &str) -> Result<Inventory, Vec<Scenar
     })
 }
 
-/// Two hosts with one address could not be told apart.
+/// Rejects a host that has the same address or access method as an earlier one.
 fn check_addresses(host: &RealHost, others: &Inventory, item: &Item<'_>) {
     for other in &others.hosts {
         if let Some(address) = host.addresses.iter().find(|address| other.addresses.contains(address)) {
-            item.error(format!("{address} is the address of `{}` too", other.name));
+            item.error(format!("{address} is also the address of `{}`", other.name));
         }
         if host.way == other.way {
-            item.error(format!("the way there is that of `{}` too", other.name));
+            item.error(format!("this host has the same access method as `{}`", other.name));
         }
     }
 }
@@ -62,7 +62,7 @@ fn is_name(name: &str, item: &Item<'_>) -> bool {
     is_name
 }
 
-/// The pods that a host is; `None` if it is not in Kubernetes, and nothing in there if it does not say well which.
+/// Parses a host's pods. Returns `None` if it is not in Kubernetes, and `Some(None)` if the entry is invalid.
 fn pods(item: &Item<'_>) -> Option<Option<Pods>> {
     item.node.get("kubernetes")?;
     let mut fields = item.fields();
@@ -85,7 +85,7 @@ fn host(name: &str, item: &Item<'_>) -> Option<RealHost> {
             (text.len() < 16 && text.chars().all(valid) && !text.starts_with(['-', '.'])).then(|| text.to_owned())
         })
     });
-    let disk = fields.optional("disk").and_then(|item| path(&item, "the path of a directory, from the root"));
+    let disk = fields.optional("disk").and_then(|item| path(&item, "the absolute path of a directory"));
     let ports = fields.optional("ports").map_or_else(Vec::new, |item| ports(&item));
     let mut processes = Vec::new();
     for (key, item) in fields.optional("processes").iter().flat_map(|item| item.entries("processes")) {
@@ -98,18 +98,18 @@ fn host(name: &str, item: &Item<'_>) -> Option<RealHost> {
 }
 
 fn way(fields: &mut Fields<'_>) -> Option<Way> {
-    let ssh = fields.optional("ssh").map(|item| word(&item, "what you type after `ssh`: a host, or user@host"));
+    let ssh = fields.optional("ssh").map(|item| word(&item, "an SSH destination: host or user@host"));
     let netns = fields.optional("netns").map(|item| word(&item, "a network namespace, as `ip netns` lists it"));
     let container = "the name of a container";
     let docker = fields.optional("docker").map(|item| word(&item, container));
     let podman = fields.optional("podman").map(|item| word(&item, container));
     let given = [&netns, &docker, &podman].into_iter().flatten().count();
     if given > 1 {
-        fields.item().error("a host is one of `netns`, `docker` and `podman`");
+        fields.item().error("specify only one of `netns`, `docker` and `podman`");
         return None;
     }
     if given == 0 && ssh.is_none() {
-        fields.item().error("how does one get there? Give `ssh`, `docker`, `podman`, `netns` or `kubernetes`");
+        fields.item().error("missing access method: specify `ssh`, `docker`, `podman`, `netns` or `kubernetes`");
         return None;
     }
     let inside = match (netns, docker, podman) {
@@ -125,7 +125,7 @@ fn way(fields: &mut Fields<'_>) -> Option<Way> {
     Some(Way { ssh, inside })
 }
 
-/// A word that is an argument of a command and cannot be taken for an option of it.
+/// Parses a command argument, rejecting anything that could be mistaken for an option.
 fn word(item: &Item<'_>, expected: &str) -> Option<String> {
     item.parsed(expected, |text| {
         let valid = |c: char| c.is_ascii_graphic() && c != '/';
@@ -144,7 +144,7 @@ fn command(item: &Item<'_>) -> Option<String> {
 fn address(item: &Item<'_>) -> Option<IpAddr> {
     let address: IpAddr = item.parsed("an IP address, such as 10.0.1.11", |text| text.parse().ok())?;
     if address.is_loopback() || address.is_unspecified() || address.is_multicast() {
-        item.error(format!("{address} is not where other hosts reach it"));
+        item.error(format!("{address} is not reachable from other hosts: use the host's own unicast address"));
         return None;
     }
     Some(address)
@@ -170,8 +170,8 @@ fn service(item: &Item<'_>, way: Option<&Way>) -> Option<Service> {
     }
     let mut fields = item.fields();
     let unit = fields.optional("systemd").and_then(|item| word(&item, "the name of a unit, such as kafka"));
-    let pid_file = fields.optional("pid_file").and_then(|item| path(&item, "the path of a file, from the root"));
-    let text = "a text that only its command line holds, such as kafka.Kafka";
+    let pid_file = fields.optional("pid_file").and_then(|item| path(&item, "the absolute path of a file"));
+    let text = "text that occurs only in this process's command line, such as kafka.Kafka";
     let command_line = fields
         .optional("command_line")
         .and_then(|item| item.parsed(text, |text| (!text.contains(char::is_control)).then(|| text.to_owned())));
@@ -181,11 +181,13 @@ fn service(item: &Item<'_>, way: Option<&Way>) -> Option<Service> {
         (None, Some(file), None) => Some(Service::Process { find: Find::PidFile(file), start }),
         (None, None, Some(text)) => Some(Service::Process { find: Find::CommandLine(text), start }),
         (None, None, None) => {
-            fields.item().error("how is it found? Give `systemd`, `pid_file` or `command_line`");
+            fields.item().error("specify how to find the process: `systemd`, `pid_file` or `command_line`");
             None
         }
         _ => {
-            fields.item().error("give one of `systemd`, `pid_file` and `command_line`; `start` goes with the last two");
+            fields.item().error(
+                "specify only one of `systemd`, `pid_file` and `command_line`; `start` cannot be used with `systemd`",
+            );
             None
         }
     };

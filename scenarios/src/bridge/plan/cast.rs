@@ -1,4 +1,5 @@
-//! Roles: who may fill them. Who does is known when a fault begins.
+//! Resolution of roles such as `controller`. The holder is only known when a fault starts, so every candidate is
+//! planned for.
 
 use models::id::{ProcessId, Topic, TopicPartition};
 
@@ -6,24 +7,24 @@ use super::Holder;
 use crate::deployment::Deployment;
 use crate::fault::{Fault, ProcessSelector};
 
-/// More casts than this are not planned for.
+/// Maximum number of role assignments per fault.
 const MOST: usize = 100;
 
-/// Who fills the roles that a fault names, in one of the possible ways.
+/// One possible assignment of processes to the roles that a fault names.
 pub(super) struct Cast {
     roles: Vec<(ProcessSelector, ProcessId)>,
     pub(super) holders: Vec<Holder>,
 }
 
 impl Cast {
-    /// Returns the process that a selector means in this cast.
+    /// Returns the process that a selector refers to under this assignment.
     pub(super) fn resolve(&self, selector: ProcessSelector, deployment: &Deployment) -> Option<ProcessId> {
         let holder = self.roles.iter().find(|(role, _)| *role == selector).map(|(_, process)| *process);
         holder.or_else(|| selector.fixed(deployment))
     }
 }
 
-/// All possible casts of a fault; one without holders if it names no role.
+/// Returns all possible role assignments of a fault, or a single empty one if it names no role.
 pub(super) fn casts(fault: &Fault, deployment: &Deployment) -> Result<Vec<Cast>, String> {
     let mut named: Vec<ProcessSelector> = Vec::new();
     for selector in fault.clone().processes_mut() {
@@ -46,7 +47,7 @@ pub(super) fn casts(fault: &Fault, deployment: &Deployment) -> Result<Vec<Cast>,
         };
         casts = casts.iter().flat_map(with).collect();
         if casts.len() > MOST {
-            return Err("it names too many roles at once".to_owned());
+            return Err("the fault targets too many roles at once".to_owned());
         }
     }
     let cast = |cast: Vec<(ProcessSelector, ProcessId)>| {
@@ -56,7 +57,7 @@ pub(super) fn casts(fault: &Fault, deployment: &Deployment) -> Result<Vec<Cast>,
     Ok(casts.into_iter().map(cast).collect())
 }
 
-/// A role in one word.
+/// Returns the single-word name of a role.
 fn word(role: ProcessSelector) -> String {
     match role {
         ProcessSelector::ZooKeeperLeader => "zk-leader".to_owned(),
@@ -65,7 +66,7 @@ fn word(role: ProcessSelector) -> String {
     }
 }
 
-/// The role that a word of a [`Holder`] names.
+/// Parses the role name in a [`Holder`].
 pub fn role(word: &str) -> Option<ProcessSelector> {
     match word {
         "controller" => Some(ProcessSelector::Controller),
@@ -81,7 +82,7 @@ pub fn role(word: &str) -> Option<ProcessSelector> {
 }
 
 #[test]
-fn a_role_is_read_as_it_is_written() {
+fn role_names_round_trip() {
     let partition = TopicPartition { topic: Topic(1), partition: 3 };
     for selector in
         [ProcessSelector::Controller, ProcessSelector::ZooKeeperLeader, ProcessSelector::LeaderOf(partition)]

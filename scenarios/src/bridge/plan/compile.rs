@@ -1,4 +1,4 @@
-//! The compiler: whom each fault hits, and what that means on each host.
+//! Plan compiler: resolves each fault's targets and turns the fault into steps for each host.
 
 use std::collections::BTreeMap;
 
@@ -38,17 +38,17 @@ pub(super) struct Address {
 /// Remarks, each with the fault that it is about.
 type Remarks = Vec<(FaultId, String)>;
 
-/// Where deeds are found a place.
+/// Context for mapping faults to hosts.
 pub(super) struct Stage<'a> {
     pub(super) scenario: &'a Scenario,
     pub(super) deployment: &'a Deployment,
-    /// By [`HostId`].
+    /// Real hosts, indexed by [`HostId`].
     hosts: Vec<Option<&'a RealHost>>,
     purpose: Purpose,
 }
 
 impl<'a> Stage<'a> {
-    /// The real host; `None` if it is to be left alone.
+    /// Returns the real host, or `None` if it is not in the inventory and must not be touched.
     pub(super) fn host(&self, host: HostId) -> Option<&'a RealHost> {
         self.hosts.get(usize::from(host.0)).copied().flatten()
     }
@@ -68,33 +68,38 @@ impl<'a> Stage<'a> {
         let most = if self.purpose == Purpose::Export { 10_000 } else { 200 };
         let period = on + off;
         if period == Span::ZERO || duration.as_ns() / period.as_ns() >= most || on < Span::from_ms(100) {
-            return Err(format!("it comes and goes too fast: at most {most} times, and for 100ms or longer"));
+            return Err(format!(
+                "the fault cycles too fast: the limit is {most} cycles, each active for at least 100ms"
+            ));
         }
         let starts = (0..).map(|cycle| period * cycle).take_while(|start| *start < duration);
         Ok(starts.map(|start| (start, (start + on).min(duration))).collect())
     }
 
-    /// A process and its host.
+    /// Returns a process's host id, real host and name.
     pub(super) fn process(&self, id: ProcessId) -> Result<(HostId, &'a RealHost, &'a str), String> {
         let process = self.deployment.process(id).ok_or("there is no such process")?;
         let name = &process.name;
         let host = self.host(process.host).ok_or_else(|| format!("the host of {name} is not in the inventory"))?;
         if host.service(name).is_none() {
-            return Err(format!("the inventory does not say how {name} is found: `processes` of `{}`", host.name));
+            return Err(format!(
+                "the inventory does not specify how to find {name}: add it to `processes` of `{}`",
+                host.name
+            ));
         }
         Ok((process.host, host, name))
     }
 }
 
-/// What a fault does.
+/// One effect of a fault.
 pub(super) enum Act {
-    /// Something by itself.
+    /// An independent host action.
     Deed(Deed),
-    /// Something that goes together with others of its kind.
+    /// A link impairment, which must be merged with others on the same path.
     Impair(Impairment),
 }
 
-/// An act with its place, and its time from the beginning of the fault where that is not the whole fault.
+/// An effect on one host. `time` is relative to the start of the fault; `None` means its whole duration.
 pub(super) struct Move {
     pub(super) host: HostId,
     pub(super) act: Act,
@@ -107,10 +112,10 @@ impl Move {
     }
 }
 
-/// The steps of every host.
+/// Compiles a schedule into steps for every host.
 ///
 /// # Errors
-/// Servers of the scenario whose hosts are not in the inventory, each with the nearest name that is.
+/// Returns a message for each server whose host is missing from the inventory, with the closest matching name.
 pub fn compile(scenario: &Scenario, schedule: &Schedule, inventory: &Inventory) -> Result<Plan, Vec<String>> {
     let names: Vec<&str> = inventory.hosts.iter().map(|host| host.name.as_str()).collect();
     check_hosts(scenario, &scenario.deployment(), &names)?;
@@ -178,7 +183,7 @@ pub(crate) fn compile_for(
     (plan, remarks)
 }
 
-/// Hosts of servers have to be there. Others may be left out: they are left alone.
+/// Checks that every server's host is in the inventory. Other hosts may be omitted and are not touched.
 pub(super) fn check_hosts(scenario: &Scenario, deployment: &Deployment, names: &[&str]) -> Result<(), Vec<String>> {
     let mut missing = Vec::new();
     for (id, host) in scenario.topology.host_ids().zip(&scenario.topology.hosts) {
@@ -192,7 +197,7 @@ pub(super) fn check_hosts(scenario: &Scenario, deployment: &Deployment, names: &
     if missing.is_empty() { Ok(()) } else { Err(missing) }
 }
 
-/// What a fault comes to, for every cast of its roles.
+/// Returns a fault's effects under every assignment of its roles.
 fn moves(
     timed: &Timed,
     stage: &Stage<'_>,
@@ -206,7 +211,7 @@ fn moves(
         let (scope, text) = scope::of(&timed.fault, stage.scenario, stage.deployment, |selector| {
             cast.resolve(selector, stage.deployment)
         });
-        // In this cast both ends are one host. The other casts still apply.
+        // Under this assignment both ends are the same host. The other assignments still apply.
         let joins_hosts = timed.fault.route().is_some() || matches!(timed.fault, Fault::Partition { .. });
         if joins_hosts && scope.links.is_empty() {
             continue;
@@ -232,7 +237,7 @@ fn moves(
     }
     match (all.is_empty(), has_effect) {
         (false, _) => Ok(all),
-        (true, true) => Err("none of the hosts that it would change is in the inventory".to_owned()),
+        (true, true) => Err("none of the affected hosts is in the inventory".to_owned()),
         (true, false) => Err("both of its ends are the same host".to_owned()),
     }
 }

@@ -1,4 +1,4 @@
-//! Cuts: packets that do not arrive, by nftables on the host that they come to. Their senders are told nothing.
+//! Network partitions, implemented with nftables on the receiving host so that senders get no local error.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use crate::bridge::inventory::RealHost;
 use crate::fault::{Fault, Mode, Ports};
 use crate::schedule::Timed;
 
-/// What the fault does on each host. `links` are the directed pairs that it hits.
+/// Returns the fault's effects on each host. `links` are the affected (sender, receiver) pairs.
 pub(super) fn moves(
     timed: &Timed,
     links: &[(HostId, HostId)],
@@ -25,13 +25,13 @@ pub(super) fn moves(
         Fault::Cut { mode, .. } | Fault::Partition { mode, .. } => Ok(filter(verdicts(*mode))),
         Fault::MtuHole { above, .. } => {
             remarks.push(
-                "a hole in the path MTU: the interface must not join packets; `ethtool -K eth0 gro off lro off` does that"
+                "an MTU black hole requires receive offload to be off: run `ethtool -K eth0 gro off lro off`"
                     .to_owned(),
             );
             Ok(filter(&[&format!("meta length > {above} counter drop")]))
         }
         Fault::FlowLoss { flows, packets, .. } => {
-            remarks.push("loss in some connections: each direction of a connection is chosen by itself".to_owned());
+            remarks.push("per-connection loss selects each direction of a connection independently".to_owned());
             let hash = "jhash ip saddr . tcp sport . ip daddr . tcp dport mod 1000000 seed";
             let rule = format!(
                 "{hash} {:#x} < {} numgen random mod 1000000 < {} counter drop",
@@ -51,7 +51,7 @@ pub(super) fn moves(
         }
         Fault::RouteLost { kind, .. } => {
             if *ports != all {
-                return Err("a route has no ports: leave `ports` out, or take a cut".to_owned());
+                return Err("a lost route affects all ports: remove `ports`, or use a `cut`".to_owned());
             }
             Ok(lost_routes(links, kind.word(), stage))
         }
@@ -68,11 +68,11 @@ pub(super) fn moves(
             Ok(moves)
         }
         Fault::ResetConnections(_) => Ok(resets(links, ports, stage)),
-        _ => Err("it is no fault of a network".to_owned()),
+        _ => Err("not a network fault".to_owned()),
     }
 }
 
-/// The first packet of a connection is known by its flags: connection tracking is not needed.
+/// Returns the nftables verdicts for a mode. New connections are matched by TCP flags, so conntrack is not needed.
 fn verdicts(mode: Mode) -> &'static [&'static str] {
     match mode {
         Mode::Silent => &["counter drop"],
@@ -82,13 +82,13 @@ fn verdicts(mode: Mode) -> &'static [&'static str] {
     }
 }
 
-/// The host that all pairs have in common; with two hosts in all, the first.
+/// Returns the host common to all pairs, or the first one if there are only two hosts.
 fn hub(links: &[(HostId, HostId)]) -> Option<HostId> {
     let (a, b) = *links.first()?;
     [a, b].into_iter().find(|host| links.iter().all(|(from, to)| from == host || to == host))
 }
 
-/// Senders by the ports that are meant: where they listen, and where the receiver does.
+/// Sender addresses, grouped by (source ports, destination ports).
 type ByPorts = BTreeMap<(Vec<u16>, Vec<u16>), Vec<Address>>;
 
 fn senders(links: &[(HostId, HostId)], ports: &Ports, stage: &Stage<'_>) -> BTreeMap<HostId, ByPorts> {
@@ -101,13 +101,13 @@ fn senders(links: &[(HostId, HostId)], ports: &Ports, stage: &Stage<'_>) -> BTre
     senders
 }
 
-/// The ports of packets from one host to another: where the sender listens, and where the receiver does.
+/// Returns the real (source, destination) ports for packets from one host to another.
 pub(super) fn real_ports(ports: &Ports, from: &RealHost, to: &RealHost) -> (Vec<u16>, Vec<u16>) {
     let src = ports.src.iter().map(|port| from.port(*port));
     (src.collect(), ports.dst.iter().map(|port| to.port(*port)).collect())
 }
 
-/// The addresses of hosts by their family: `ip` or `ip6`.
+/// Groups addresses by family: `ip` or `ip6`.
 fn by_family(all: &[Address]) -> Vec<(&'static str, String)> {
     let addresses = |is_v4: bool| {
         let addresses = all.iter().filter(|address| address.is_v4 == is_v4);
@@ -123,7 +123,7 @@ fn filters(links: &[(HostId, HostId)], ports: &Ports, verdicts: &[&str], stage: 
         for (family, addresses) in by_family(senders) {
             for port in port_matches(src, dst) {
                 let rule = |verdict: &&str| {
-                    // The hash of a connection is written for IPv4.
+                    // The flow hash expression is written for IPv4.
                     let verdict = if family == "ip6" {
                         verdict.replace("ip saddr", "ip6 saddr").replace("ip daddr", "ip6 daddr")
                     } else {
@@ -145,7 +145,7 @@ fn filters(links: &[(HostId, HostId)], ports: &Ports, verdicts: &[&str], stage: 
     receivers.iter().map(filter).collect()
 }
 
-/// A packet is meant if either list has its port; with both empty, every packet is.
+/// Returns match expressions for packets with a port in either list. If both are empty, all packets match.
 fn port_matches(src: &[u16], dst: &[u16]) -> Vec<String> {
     let list = |ports: &[u16]| ports.iter().map(u16::to_string).collect::<Vec<_>>().join(", ");
     if src.is_empty() && dst.is_empty() {
@@ -165,7 +165,7 @@ fn lost_routes(links: &[(HostId, HostId)], kind: &'static str, stage: &Stage<'_>
     routes.into_iter().map(|(host, to)| Move::new(host, Deed::LoseRoutes { kind, to })).collect()
 }
 
-/// Both ends of each connection are told, so both hosts look for it.
+/// Resets each connection on both hosts, so that both ends see it.
 fn resets(links: &[(HostId, HostId)], ports: &Ports, stage: &Stage<'_>) -> Vec<Move> {
     let mut filters: BTreeMap<HostId, Vec<String>> = BTreeMap::new();
     for (from, to) in links {

@@ -1,7 +1,7 @@
-//! Slow and lossy lines: netem on the host that sends, for packets to some others.
+//! Slow and lossy links, implemented with netem on the sending host and filtered by destination.
 //!
-//! One packet passes one netem. So the faults that impair one path at a time become one, and a path has a step for each
-//! stretch of time in which nothing about it changes.
+//! A packet passes through only one netem qdisc. Faults that impair the same path at the same time are therefore
+//! merged, and the path gets one step for each interval in which its impairment is constant.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ use crate::netem::Netem;
 use crate::schedule::{Schedule, Timed};
 use crate::units::Share;
 
-/// What a fault does to packets from one host to another.
+/// A fault's effect on packets from one host to another.
 #[derive(Clone, Debug)]
 pub(super) struct Impairment {
     fault: FaultId,
@@ -25,11 +25,11 @@ pub(super) struct Impairment {
     until: Span,
     to: HostId,
     netem: Netem,
-    /// Which packets: for each a protocol and the arguments of u32.
+    /// Packet filters, each a protocol and `u32` classifier arguments.
     matches: Vec<(&'static str, String)>,
 }
 
-/// A move for each directed pair.
+/// Returns an impairment for each (sender, receiver) pair.
 pub(super) fn impair(
     timed: &Timed,
     netem: &Netem,
@@ -54,7 +54,7 @@ pub(super) fn impair(
     Ok(moves)
 }
 
-/// u32 reads fields at fixed places, and every kernel has it.
+/// Builds filters for the `u32` classifier, which matches fields at fixed offsets and is available in every kernel.
 fn matches(to: &[Address], (src, dst): &(Vec<u16>, Vec<u16>)) -> Vec<(&'static str, String)> {
     let mut matches = Vec::new();
     for Address { text: address, is_v4 } in to {
@@ -75,7 +75,7 @@ fn matches(to: &[Address], (src, dst): &(Vec<u16>, Vec<u16>)) -> Vec<(&'static s
     matches
 }
 
-/// The steps of all hosts, and the faults that do not go together with others.
+/// Returns the steps of all hosts, and refusals for faults that conflict with others.
 pub(super) fn steps(
     impairments: Vec<(HostId, Vec<Holder>, Impairment)>,
     schedule: &Schedule,
@@ -83,7 +83,7 @@ pub(super) fn steps(
     purpose: Purpose,
 ) -> (Vec<(HostId, Step)>, Vec<Refusal>) {
     let mut refused: BTreeMap<FaultId, String> = BTreeMap::new();
-    // The first fault of those that do not go together is kept; whatever follows from leaving one out is looked at anew.
+    // On a conflict, keep the earlier fault, drop the later one and recompute.
     loop {
         let kept = impairments.iter().filter(|(.., impairment)| !refused.contains_key(&impairment.fault));
         // An export cannot check the kernel's version, and older kernels accept the combination.
@@ -104,7 +104,7 @@ pub(super) fn steps(
     }
 }
 
-/// A time in which the same is done to packets to some hosts.
+/// An interval during which packets to some hosts get a constant impairment.
 struct Stretch {
     host: HostId,
     at: Span,
@@ -125,10 +125,10 @@ impl Stretch {
     }
 }
 
-/// What a fault does in one of its casts.
+/// A fault's impairment under one role assignment.
 type InCast<'a> = (&'a Vec<Holder>, &'a Impairment);
 
-/// Cuts the time of each path where a fault begins or ends.
+/// Splits each path's timeline wherever a fault starts or ends.
 fn stretches<'a>(
     impairments: impl Iterator<Item = &'a (HostId, Vec<Holder>, Impairment)>,
 ) -> Result<Vec<Stretch>, (FaultId, String)> {
@@ -152,7 +152,7 @@ fn stretches<'a>(
                     known.matches.extend(matches);
                     continue;
                 }
-                let last = *faults.last().expect("a stretch has a fault");
+                let last = *faults.last().expect("an interval has at least one fault");
                 let arguments = netem::arguments(&netem).map_err(|reason| (last, reason))?;
                 let (at, until, holders) = (*at, *until, holders.clone());
                 stretches.push(Stretch { host, at, until, faults, holders, netem, arguments, matches });
@@ -164,14 +164,14 @@ fn stretches<'a>(
 
 type Together<'a> = (&'a Vec<Holder>, Netem, Vec<(&'static str, String)>, Vec<FaultId>);
 
-/// What the faults of one path come to that are on at a time.
+/// Combines the faults that are active on one path at the same time.
 fn together<'a>(on: &[&InCast<'a>]) -> Result<Vec<Together<'a>>, (FaultId, String)> {
     let Some((first, others)) = on.split_first() else { return Ok(Vec::new()) };
     let (holders, one) = first;
     let mut sum: Together<'_> = (holders, one.netem.clone(), one.matches.clone(), vec![one.fault]);
     let mut all = Vec::new();
     for (holders, other) in others {
-        // Only one process fills a role at a time.
+        // Only one process holds a role at a time.
         if sum.3.last() == Some(&other.fault) {
             all.push(std::mem::replace(
                 &mut sum,
@@ -182,7 +182,7 @@ fn together<'a>(on: &[&InCast<'a>]) -> Result<Vec<Together<'a>>, (FaultId, Strin
         if !holders.is_empty() || !sum.0.is_empty() || !all.is_empty() {
             return Err((
                 other.fault,
-                "another fault impairs the same path at the same time, and one names a role".to_owned(),
+                "another fault impairs the same path at the same time, and one of them targets a role".to_owned(),
             ));
         }
         if other.matches != sum.2 {
@@ -198,15 +198,17 @@ fn together<'a>(on: &[&InCast<'a>]) -> Result<Vec<Together<'a>>, (FaultId, Strin
     Ok(all)
 }
 
-/// Kernels since 2025 refuse a netem that duplicates beside any other of the same interface.
+/// Rejects a duplicating netem that overlaps any other netem on the same interface, as kernels do since 2025.
 fn check_duplicates(stretches: &[Stretch]) -> Result<(), (FaultId, String)> {
     for one in stretches.iter().filter(|one| one.netem.duplicate.share != Share::NONE) {
         let beside = |other: &&Stretch| {
             !std::ptr::eq(*other, one) && other.host == one.host && other.at < one.until && one.at < other.until
         };
         if let Some(other) = stretches.iter().find(beside) {
-            let later = one.faults.iter().chain(&other.faults).max().expect("a stretch has a fault");
-            let reason = "the kernel allows no other impairment on an interface beside one with duplicates".to_owned();
+            let later = one.faults.iter().chain(&other.faults).max().expect("an interval has at least one fault");
+            let reason =
+                "the kernel does not allow packet duplication together with another impairment on one interface"
+                    .to_owned();
             return Err((*later, reason));
         }
     }

@@ -1,7 +1,8 @@
-//! From a schedule and an inventory to steps for each host: a pure function.
+//! Compiles a schedule and an inventory into steps for each host, without side effects.
 //!
-//! [`compile()`] decides what is done where, and refuses what a host cannot do. `cut`, `line` and `server` know the kinds of
-//! faults; a [`Step`] is one change with what takes it back. [`script`](super::script) prints them.
+//! [`compile()`] decides what happens on which host, and refuses faults that a host cannot perform. `cut`, `line` and
+//! `server` handle the fault kinds. A [`Step`] is one change and its rollback; [`script`](super::script) renders steps
+//! as shell.
 
 mod cast;
 mod compile;
@@ -22,64 +23,64 @@ pub use compile::compile;
 pub(crate) use compile::{Purpose, address_variable, compile_for};
 pub use pods::pods;
 
-/// What a schedule comes to on real hosts.
+/// A schedule compiled for real hosts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Plan {
     /// The scenario's name.
     pub scenario: String,
-    /// The hosts that have something to do, in the order of the inventory.
+    /// Hosts that have at least one step.
     pub hosts: Vec<HostPlan>,
-    /// Faults that have no counterpart, or only one that could do harm.
+    /// Faults that have no safe equivalent on real hosts.
     pub refused: Vec<Refusal>,
-    /// What goes otherwise than in a simulation.
+    /// Notes on differences from the simulation.
     pub remarks: Vec<String>,
-    /// When the last step is taken back, since the beginning.
+    /// Time of the last rollback, relative to the start.
     pub end: Span,
 }
 
-/// What one host does.
+/// The steps of one host.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HostPlan {
-    /// Which.
+    /// The host.
     pub host: RealHost,
-    /// By ascending beginning. A step's number is its position, from 1.
+    /// Steps, ordered by start time and numbered from 1.
     pub steps: Vec<Step>,
 }
 
-/// A fault that is left out, and why.
+/// A fault that was left out of the plan, with the reason.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Refusal {
     /// Its id in the schedule.
     pub fault: FaultId,
-    /// What it would do.
+    /// Description of the fault.
     pub text: String,
-    /// Why it is not done, and what would come near.
+    /// Reason for the refusal, and the closest alternative.
     pub reason: String,
 }
 
-/// A change of a host, and what takes it back.
+/// A change to a host, and its rollback.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Step {
-    /// When it is made, since the beginning.
+    /// Start time, relative to the start of the plan.
     pub at: Span,
-    /// When it is taken back.
+    /// Rollback time.
     pub until: Span,
-    /// The faults that it is a part of.
+    /// Faults that this step implements.
     pub faults: Vec<FaultId>,
-    /// What it is for.
+    /// Description of those faults.
     pub text: String,
-    /// It is made only if all of these fill their roles when the fault begins.
+    /// Precondition: all of these processes hold their roles when the fault starts.
     pub only_if: Vec<Holder>,
-    /// What is done.
+    /// Action to perform.
     pub deed: Deed,
 }
 
-/// Somebody in a role.
+/// A role and the process that holds it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Holder {
     /// `controller`, `zk-leader` or `leader-of-topic-0-3`.
     pub role: String,
-    /// The process, as the scenario calls it.
+    /// Name of the process in the scenario.
     pub process: String,
 }
 
@@ -89,71 +90,71 @@ impl std::fmt::Display for Holder {
     }
 }
 
-/// What is done to a host.
+/// An action on a host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Deed {
-    /// nftables handles packets that come in.
+    /// Filters incoming packets with nftables.
     Filter {
-        /// Rules without the name of their chain.
+        /// Rules, without the chain name.
         rules: Vec<String>,
-        /// Addresses from which nothing new is heard any more.
+        /// Addresses that are blocked on all ports, at least for new connections.
         silences: Vec<String>,
     },
-    /// tc handles packets that go out.
+    /// Shapes outgoing packets with tc.
     Shape {
         /// netem's arguments.
         netem: String,
-        /// Which packets: for each a protocol and the arguments of u32.
+        /// Packet filters, each a protocol and `u32` classifier arguments.
         matches: Vec<(&'static str, String)>,
     },
-    /// There is no route there.
+    /// Makes destinations unroutable.
     LoseRoutes {
         /// `blackhole`, `unreachable` or `prohibit`.
         kind: &'static str,
-        /// Prefixes.
+        /// Destination prefixes.
         to: Vec<String>,
     },
-    /// Open connections get RST, once: filters of `ss`.
+    /// Resets, once, the open connections that match these `ss` filters.
     Reset(Vec<String>),
-    /// A process gets SIGKILL, and is started again at the end.
+    /// Sends SIGKILL to a process and restarts it when the step ends.
     Kill {
-        /// Its name.
+        /// Process name.
         process: String,
     },
-    /// A process gets SIGTERM, and SIGKILL if it has not ended in time.
+    /// Sends SIGTERM to a process, then SIGKILL if it has not exited in time.
     Stop {
-        /// Its name.
+        /// Process name.
         process: String,
-        /// Seconds that it has.
+        /// Grace period in seconds.
         grace: u64,
-        /// Seconds after which it is started again; without them, at the end.
+        /// Restart delay in seconds; `None` restarts it when the step ends.
         again: Option<u64>,
     },
-    /// A process stands still.
+    /// Pauses a process.
     Pause {
-        /// Its name.
+        /// Process name.
         process: String,
     },
-    /// A file takes the room on a disk.
+    /// Fills a disk with a file.
     Fill {
-        /// Where.
+        /// Directory for the file.
         directory: String,
-        /// Bytes left.
+        /// Bytes to leave free.
         leave: u64,
     },
-    /// A process reads and writes no faster than `io.max` of its cgroup says.
+    /// Throttles a process's disk I/O through its cgroup's `io.max`.
     LimitDisk {
-        /// Its name.
+        /// Process name.
         process: String,
         /// A directory on the disk.
         directory: String,
-        /// As in that file: `rbps=1000000 wiops=10`.
+        /// Limits in `io.max` syntax: `rbps=1000000 wiops=10`.
         bounds: String,
     },
-    /// The clock jumps, and back at the end.
+    /// Steps the clock, and steps it back when the step ends.
     MoveClock {
-        /// Nanoseconds; positive is into the future.
+        /// Offset in nanoseconds; positive is forward.
         by_ns: i64,
     },
 }

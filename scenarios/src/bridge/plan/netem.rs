@@ -1,32 +1,33 @@
-//! netem's arguments, written so that they do what they say.
+//! Builds netem arguments that have exactly the intended effect.
 //!
-//! tc takes many that do something else, and exits with 0: bare numbers are microseconds or nanoseconds, a queue of 1,000 packets
-//! loses what a delay holds back, a correlation of duplicates alone is dropped, `gap` needs `reorder`. Those are avoided here;
-//! what has no safe form is refused.
+//! tc silently accepts many arguments that do something unexpected: bare numbers are microseconds or nanoseconds, the
+//! default queue of 1,000 packets drops delayed packets, a correlation on duplicates alone is ignored, and `gap` needs
+//! `reorder`. This module avoids these cases and refuses anything that has no safe form.
 
 use crate::netem::{Correlated, Distribution, Loss, Netem, Slot};
 use crate::units::Share;
 use models::time::Span;
 
-/// Packets that may wait: more than any line sends within the longest delay. netem's own 1,000 would lose them.
+/// Queue limit in packets: more than any link sends during the longest delay. netem's default of 1,000 would drop
+/// packets.
 const QUEUE: u32 = 1_000_000;
-/// tc before 6.9 keeps delays in 32 bits of 64 ns.
+/// tc before 6.9 stores delays as a 32-bit count of 64 ns ticks.
 const LONGEST_DELAY: Span = Span::from_secs(274);
-/// The kernel cuts jitter here without a word.
+/// The kernel silently clamps jitter to this value.
 const LONGEST_JITTER: Span = Span::from_ms(2_147);
-/// Faster than any line: it changes nothing but that packets leave in the order in which they came.
+/// A rate faster than any link. Its only effect is to preserve packet order.
 const IN_ORDER: &str = "rate 100gbit";
 
-/// The arguments after `netem`.
+/// Returns the arguments that follow `netem`.
 pub(super) fn arguments(netem: &Netem) -> Result<String, String> {
     if netem.delay > LONGEST_DELAY {
-        return Err("tc holds packets back for 274s at most".to_owned());
+        return Err("tc supports delays of at most 274s".to_owned());
     }
     if netem.jitter > LONGEST_JITTER {
-        return Err("the kernel cuts jitter at 2.147s: choose less".to_owned());
+        return Err("the kernel supports jitter of at most 2.147s".to_owned());
     }
     if netem.distribution != Distribution::Uniform && netem.delay == Span::ZERO {
-        return Err("tc takes a `distribution` only with a `delay`".to_owned());
+        return Err("tc accepts a `distribution` only with a `delay`".to_owned());
     }
     let mut words = vec![format!("limit {}", netem.limit.unwrap_or(QUEUE))];
     if (netem.delay, netem.jitter) != (Span::ZERO, Span::ZERO) {
@@ -40,7 +41,7 @@ pub(super) fn arguments(netem: &Netem) -> Result<String, String> {
         }
     }
     words.extend(loss(netem.loss));
-    // Without another correlation tc drops that of duplicates.
+    // tc ignores the correlation of duplicates unless another correlation is set.
     let shares = [("duplicate", netem.duplicates()), ("corrupt", netem.corrupt), ("reorder", netem.reorder)];
     for (name, value) in shares.into_iter().filter(|(_, value)| value.share != Share::NONE) {
         words.push(format!("{name} {}{}", value.share, after(value.correlation)));
@@ -62,7 +63,7 @@ pub(super) fn arguments(netem: &Netem) -> Result<String, String> {
     Ok(words.join(" "))
 }
 
-/// Always with its unit.
+/// Formats a duration with an explicit unit.
 fn time(span: Span) -> String {
     let ns = span.as_ns();
     if ns.is_multiple_of(1_000) { format!("{}us", ns / 1_000) } else { format!("{ns}ns") }
@@ -83,7 +84,7 @@ fn loss(loss: Loss) -> Option<String> {
     }
 }
 
-/// What somebody who reads the arguments would not expect.
+/// Returns notes on surprising effects of these settings.
 pub(super) fn remarks(netem: &Netem) -> Vec<String> {
     let mut remarks = Vec::new();
     let loss = if let Loss::Random(loss) = netem.loss { loss } else { Correlated::default() };
@@ -91,33 +92,36 @@ pub(super) fn remarks(netem: &Netem) -> Vec<String> {
         if value.share != Share::NONE && value.correlation != Share::NONE {
             let effective = value.effective();
             remarks.push(format!(
-                "{name} {} with correlation {} comes to {effective} of the packets, simulated and real: correlated draws crowd \
-                 in the middle",
+                "{name} {} with correlation {} affects {effective} of packets, both simulated and real, because correlated \
+                 random values cluster around the middle",
                 value.share, value.correlation
             ));
         }
     }
     if netem.jitter != Span::ZERO && !netem.keep_order && netem.rate.is_none() {
-        remarks.push("jitter lets packets overtake one another; `keep_order: true` prevents it".to_owned());
+        remarks.push("jitter reorders packets; set `keep_order: true` to prevent it".to_owned());
     }
     if netem.loss != Loss::default() || netem.corrupt.share != Share::NONE {
         remarks.push(
-            "loss hits what the interface is handed, up to 64 kB of a stream at once; `ethtool -K eth0 tso off gso off` makes \
-             that single packets"
+            "loss applies before segmentation, to up to 64 kB of a stream at once; run `ethtool -K eth0 tso off gso off` \
+             to drop single packets"
                 .to_owned(),
         );
     }
     remarks
 }
 
-/// Two at once on one path: delays add, losses are independent, the smaller rate holds. What has no sum is refused.
+/// Combines two impairments of one path: delays add up, losses are independent, and the lower rate applies. Other
+/// combinations are refused.
 pub(super) fn both(a: &Netem, b: &Netem) -> Result<Netem, String> {
-    let no_sum = |what: &str| Err(format!("another fault of the same path has {what} at the same time"));
+    let no_sum = |what: &str| {
+        Err(format!("cannot be combined with another fault on the same path that has {what} at the same time"))
+    };
     let plain = |netem: &Netem| Netem { delay: Span::ZERO, loss: Loss::default(), rate: None, ..netem.clone() };
     let rest = match (plain(a) == Netem::default(), plain(b) == Netem::default()) {
         (_, true) => a,
         (true, false) => b,
-        (false, false) => return no_sum("jitter, duplicates or the like"),
+        (false, false) => return no_sum("jitter, duplication or a similar setting"),
     };
     let loss = match (a.loss, b.loss) {
         (loss, none) | (none, loss) if none == Loss::default() => loss,
@@ -126,7 +130,7 @@ pub(super) fn both(a: &Netem, b: &Netem) -> Result<Netem, String> {
             let lost = 1_000_000 - arrives(a) * arrives(b) / 1_000_000;
             Loss::Random(Correlated::independent(Share::from_ppm(lost as u32)))
         }
-        _ => return no_sum("losses in bursts"),
+        _ => return no_sum("burst loss"),
     };
     let rate = match (a.rate, b.rate) {
         (Some(a), Some(b)) => Some(a.min(b)),
@@ -169,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn two_at_once_add_up_as_in_the_simulator() {
+    fn concurrent_impairments_combine_as_in_the_simulator() {
         let slow =
             Netem { jitter: Span::from_ms(1), loss: Netem::loss(share(50)).loss, ..Netem::delay(Span::from_ms(10)) };
         let lossy = Netem { rate: Some(1_000), loss: Netem::loss(share(20)).loss, ..Netem::delay(Span::from_ms(5)) };
@@ -177,6 +181,6 @@ mod tests {
         assert_eq!((sum.delay, sum.jitter, sum.rate), (Span::from_ms(15), Span::from_ms(1), Some(1_000)));
         assert_eq!(sum.loss, Netem::loss(share(60)).loss);
         assert_eq!(both(&lossy, &slow), Ok(sum));
-        assert!(both(&slow, &slow).is_err(), "two jitters are no uniform one");
+        assert!(both(&slow, &slow).is_err(), "two jitters do not add up to a uniform one");
     }
 }

@@ -1,4 +1,4 @@
-//! Hosts in Kubernetes: who is which pod.
+//! Mapping of scenario hosts and processes to Kubernetes pods.
 
 use std::collections::BTreeMap;
 
@@ -7,10 +7,10 @@ use crate::Scenario;
 use crate::bridge::inventory::Inventory;
 use crate::experiments::export::{Options, Pods};
 
-/// What Chaos Mesh has to know of an inventory of pods.
+/// Builds the Chaos Mesh export options from an inventory of pods.
 ///
 /// # Errors
-/// Servers of the scenario whose hosts are not in the inventory, each with the nearest name that is.
+/// Returns a message for each server whose host is missing from the inventory, with the closest matching name.
 pub fn pods(scenario: &Scenario, inventory: &Inventory) -> Result<Options, Vec<String>> {
     let deployment = scenario.deployment();
     let names: Vec<&str> = inventory.pods.keys().map(String::as_str).collect();

@@ -1,4 +1,4 @@
-//! Processes, disks and clocks. What cannot be done to a host, or not be taken back, is refused.
+//! Process, disk and clock faults. Faults that cannot be applied to a host or rolled back are refused.
 
 use models::id::{HostId, ProcessId};
 use models::observation::FaultScope;
@@ -10,7 +10,7 @@ use crate::bridge::inventory::{Inside, RealHost, Service};
 use crate::fault::Fault;
 use crate::schedule::Timed;
 
-/// What the fault does on each host.
+/// Returns the fault's effects on each host.
 pub(super) fn moves(
     timed: &Timed,
     scope: &FaultScope,
@@ -30,7 +30,7 @@ pub(super) fn moves(
         }
         Fault::Restart { grace, delay, .. } => {
             check_starts(&scope.processes, stage)?;
-            // It lasts as long as the process may take to end, and waits before its start.
+            // The step covers the grace period and the restart delay.
             let whole = (Span::ZERO, timed.duration.max(*grace + *delay + Span::from_secs(2)));
             let (grace, again) = (seconds(*grace), Some(seconds(*delay)));
             let moves = on_processes(&scope.processes, stage, |process| Deed::Stop { process, grace, again })?;
@@ -78,7 +78,7 @@ pub(super) fn moves(
 }
 
 impl Move {
-    /// The same deed once more.
+    /// Returns a copy of this action.
     fn again(&self) -> Self {
         let act = match &self.act {
             Act::Deed(deed) => Act::Deed(deed.clone()),
@@ -88,24 +88,26 @@ impl Move {
     }
 }
 
-/// Why a fault has no counterpart, and what comes near.
+/// Returns the reason a fault is unsupported on real hosts, and the closest alternative.
 fn why_not(fault: &Fault) -> &'static str {
     match fault {
         Fault::HostCrash { .. } => {
-            "only a switch for its power does that; `kill` with a `cut` of the host comes near, but its page cache survives"
+            "it requires cutting the power; the closest is `kill` plus a `cut` of the host, but the page cache \
+             survives"
         }
         Fault::LoseDisk { .. } => "Faultline deletes no data on real hosts",
         Fault::DamageIndexes { .. } => "Faultline corrupts no files on real hosts",
         Fault::StallDisk { .. } => {
-            "a frozen file system may stop whatever has to thaw it; `limit-disk` with 1 request a second comes near"
+            "a frozen file system can block its own rollback; the closest is `limit-disk` at 1 request per \
+             second"
         }
         Fault::FailDisk { .. } => "it needs a volume on dm-flakey; `fill-disk` and `limit-disk` are available",
-        Fault::Dns { .. } => "Faultline changes no resolver; a `cut` between the two hosts comes near",
-        Fault::Cpu { .. } => "how long a model thinks about an input has no counterpart; `gc` comes near",
-        Fault::ClockDrift { .. } => "the kernel's clock can be made to drift by 500ppm only; `clock-jump` can be had",
-        Fault::AuthFailed { .. } => "it happens inside of the ZooKeeper client",
+        Fault::Dns { .. } => "Faultline does not change DNS resolvers; the closest is a `cut` between the two hosts",
+        Fault::Cpu { .. } => "simulated processing time has no equivalent on real hosts; the closest is `gc`",
+        Fault::ClockDrift { .. } => "the kernel limits clock drift to 500ppm; use `clock-jump` instead",
+        Fault::AuthFailed { .. } => "it happens inside the ZooKeeper client",
         Fault::DeleteController => {
-            "the bridge writes nothing into ZooKeeper; `zookeeper-shell.sh` can `delete /controller`"
+            "the bridge does not write to ZooKeeper: run `delete /controller` in `zookeeper-shell.sh`"
         }
         Fault::Reconfigure { .. } => "Faultline changes no configuration on real hosts",
         Fault::AddController { .. } | Fault::RemoveController { .. } => {
@@ -115,18 +117,20 @@ fn why_not(fault: &Fault) -> &'static str {
             "Faultline changes no configuration on real hosts: run `kafka-features.sh` by hand at that time"
         }
         Fault::FailOver { .. } => "the bridge does not know how your clients fail over: do it by hand at that time",
-        Fault::FailBack { .. } => "the bridge does not know how your clients go home: do it by hand at that time",
-        Fault::Redirect { .. } => "the bridge changes nobody's names: do it in your own name server at that time",
-        _ => "it has no counterpart on real hosts",
+        Fault::FailBack { .. } => "the bridge does not know how your clients fail back: do it by hand at that time",
+        Fault::Redirect { .. } => {
+            "the bridge does not change DNS records: update your name server by hand at that time"
+        }
+        _ => "it has no equivalent on real hosts",
     }
 }
 
-/// Ended without anybody who starts it again, a process would be gone for good.
+/// Checks that each process can be restarted, since it would otherwise stay down permanently.
 fn check_starts(processes: &[ProcessId], stage: &Stage<'_>) -> Result<(), String> {
     for id in processes {
         let (_, host, name) = stage.process(*id)?;
         if let Some(Service::Process { start: None, .. }) = host.service(name) {
-            return Err(format!("nobody would start {name} again: give `start` beside how it is found"));
+            return Err(format!("{name} cannot be restarted: add a `start` command to its inventory entry"));
         }
     }
     Ok(())
@@ -170,14 +174,14 @@ fn on_hosts(
 fn disk(host: &RealHost) -> Result<&str, String> {
     host.disk
         .as_deref()
-        .ok_or_else(|| format!("the inventory does not say where the disk of `{}` is: `disk`", host.name))
+        .ok_or_else(|| format!("the inventory does not specify the disk of `{}`: add `disk`", host.name))
 }
 
 fn limit(hosts: &[HostId], bounds: &str, stage: &Stage<'_>) -> Result<Vec<Move>, String> {
     on_hosts(hosts, stage, |host| {
         let directory = disk(host)?;
         if host.processes.is_empty() {
-            return Err(format!("the inventory names no process of `{}` that could be slowed: `processes`", host.name));
+            return Err(format!("the inventory lists no process to throttle on `{}`: add `processes`", host.name));
         }
         let slow = |(process, _): &(String, Service)| Deed::LimitDisk {
             process: process.clone(),
@@ -195,6 +199,6 @@ fn limit(hosts: &[HostId], bounds: &str, stage: &Stage<'_>) -> Result<Vec<Move>,
 fn clocks(hosts: &[HostId], by_ns: i64, stage: &Stage<'_>) -> Result<Vec<Move>, String> {
     on_hosts(hosts, stage, |host| match host.way.inside {
         Inside::Machine => Ok(vec![Deed::MoveClock { by_ns }]),
-        _ => Err(format!("`{}` has no clock of its own: it is that of the machine", host.name)),
+        _ => Err(format!("`{}` has no clock of its own: it shares the machine's clock", host.name)),
     })
 }

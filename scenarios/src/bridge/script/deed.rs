@@ -1,9 +1,9 @@
-//! What is done to a host, as lines of shell.
+//! Renders host actions as shell commands.
 
 use super::super::plan::{Deed, Purpose};
 use super::quoted;
 
-/// Lines that do something, that take it back, and that say what is missing for it.
+/// Shell commands that apply an action, roll it back and check its preconditions.
 pub(crate) struct Shell {
     pub(crate) act: String,
     pub(crate) undo: String,
@@ -11,7 +11,7 @@ pub(crate) struct Shell {
 }
 
 impl Shell {
-    /// Commands of which each needs the one before.
+    /// Chains the commands with `&&`.
     pub(crate) fn new(act: &[String], undo: &[String], needs: Vec<String>) -> Self {
         let lines = |commands: &[String]| match commands {
             [] => "    :\n".to_owned(),
@@ -21,7 +21,7 @@ impl Shell {
     }
 }
 
-/// The shell of step `number`.
+/// Renders the commands of step `number`.
 pub(crate) fn shell(number: usize, deed: &Deed, purpose: Purpose) -> Shell {
     // An export's rules and filters contain variables to expand, and no text of the user's.
     let expands = purpose == Purpose::Export;
@@ -111,7 +111,7 @@ fn far(addresses: &[String]) -> Option<String> {
     (!addresses.is_empty()).then(|| format!("need_far_control {}", addresses.join(" ")))
 }
 
-/// An address without the length of its prefix.
+/// Strips the prefix length from an address.
 fn address(prefix: &str) -> String {
     prefix.split('/').next().unwrap_or_default().to_owned()
 }

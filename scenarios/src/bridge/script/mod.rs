@@ -1,7 +1,7 @@
-//! The steps of a host as a shell script: people review it and run it by hand, and `sim bridge run` runs the same.
+//! Renders a host's steps as a shell script, which can be reviewed and run by hand or by `sim bridge run`.
 //!
-//! What differs from plan to plan comes first, and is written here. The rest is the same everywhere: `faults.sh` knows how each thing is
-//! done, taken back and found missing, `host.sh` carries steps out and sees to it that nothing stays.
+//! This module generates the plan-specific first part. The rest is the same in every script: `faults.sh` applies, rolls
+//! back and checks the preconditions of each action, and `host.sh` runs the steps and guarantees cleanup.
 
 mod deed;
 
@@ -14,7 +14,7 @@ use super::plan::{Holder, HostPlan, Purpose, Step};
 use crate::units::show_span;
 pub(crate) use deed::{Shell, shell};
 
-/// What is the same in every script.
+/// The part common to all scripts.
 pub(crate) const LIBRARY: &str = concat!(include_str!("faults.sh"), include_str!("host.sh"));
 
 /// A step with its commands.
@@ -26,7 +26,7 @@ pub(crate) struct Action {
     pub(crate) shell: Shell,
 }
 
-/// The script of a host, and of the scenario whose part it is.
+/// Renders the script for one host of a scenario.
 pub fn script(scenario: &str, plan: &HostPlan) -> String {
     let HostPlan { host, steps } = plan;
     let action = |(number, step): (usize, &Step)| {
@@ -49,12 +49,12 @@ pub(crate) fn definitions(host: &RealHost, addresses: &[String], actions: &[Acti
     out
 }
 
-/// A script without steps: `undo` takes back whatever earlier ones have left on the host.
+/// Returns a script without steps, whose `undo` rolls back anything that earlier scripts left on the host.
 pub fn sweeper(host: &RealHost) -> String {
     script("nothing", &HostPlan { host: host.clone(), steps: Vec::new() })
 }
 
-/// The name of a host's script.
+/// Returns the file name of a host's script.
 pub fn file_name(host: &RealHost) -> String {
     format!("{}.sh", host.name)
 }
@@ -69,7 +69,7 @@ pub fn quoted(text: &str) -> String {
     }
 }
 
-/// A text in a comment: one line, whatever is in it.
+/// Replaces control characters so that the text fits in a one-line comment.
 pub(crate) fn comment(text: &str) -> String {
     text.replace(char::is_control, " ")
 }
@@ -84,15 +84,15 @@ fn head(out: &mut String, scenario: &str, host: &RealHost) -> std::fmt::Result {
         "#!/bin/sh\n\
          # Faultline: {} on {name}{}.\n\
          #\n\
-         #     sh {file} check    is all there that the steps need? Changes nothing.\n\
-         #     sh {file} run      carries the steps out by the clock, and takes everything back. With a second of the epoch, as in\n\
-         #                        `run 1798029600`, it begins then: give all hosts the same one.\n\
-         #     sh {file} undo     takes everything back, at any time and any number of times.\n\
+         #     sh {file} check    checks the steps' preconditions without changing anything.\n\
+         #     sh {file} run      runs the steps on schedule, then rolls everything back. Pass a Unix timestamp, as in\n\
+         #                        `run 1798029600`, to start at that time; use the same one on all hosts.\n\
+         #     sh {file} undo     rolls everything back. Safe to run at any time, and repeatedly.\n\
          #\n\
-         # Run it as root{}. Everything is taken back by itself when whoever runs it has been dead for 15 s.\n",
+         # Run it as root{}. Everything is rolled back automatically 15 s after the controlling process dies.\n",
         comment(scenario),
         comment(&processes),
-        if host.way.ssh.is_none() { " on the machine that has it" } else { "" },
+        if host.way.ssh.is_none() { " on the machine that hosts it" } else { "" },
     )?;
     writeln!(out, "HOST={}\nDEV={}\nDISK={}\n", quoted(name), quoted(interface), quoted(disk.as_deref().unwrap_or("")))
 }
@@ -118,18 +118,18 @@ fn access(out: &mut String, host: &RealHost) -> std::fmt::Result {
     };
     writeln!(
         out,
-        "net() {{ {net}; }}        # a command in the network of this host\n\
-         gone() {{ {gone}; }}        # whether that network has ended, and every rule in it\n\
+        "net() {{ {net}; }}        # runs a command in this host's network namespace\n\
+         gone() {{ {gone}; }}        # whether that namespace, and its rules, no longer exist\n\
          pids() {{ {pids}; }}\n"
     )?;
     writeln!(out, "service() {{ # NAME VERB: how each process is found\n    name=$1; shift\n    case $name in")?;
     for (name, service) in &host.processes {
         writeln!(out, "        {}) {} \"$@\" ;;", quoted(name), found(service, &host.way.inside))?;
     }
-    writeln!(out, "        *) fail \"nobody says how $name is found\" ;;\n    esac\n}}\n")
+    writeln!(out, "        *) fail \"the inventory does not specify how to find $name\" ;;\n    esac\n}}\n")
 }
 
-/// The command that knows a process.
+/// Returns the shell command that controls a process.
 fn found(service: &Service, inside: &Inside) -> String {
     match service {
         Service::Systemd(unit) => {
@@ -169,7 +169,7 @@ fn body(out: &mut String, addresses: &[String], steps: &[Action]) -> std::fmt::R
     }
     writeln!(
         out,
-        "events() {{ # hundredths of a second since the beginning, what is done, whom it needs in which role\n    cat <<'EVENTS'"
+        "events() {{ # centiseconds since the start, action, step, required role holders\n    cat <<'EVENTS'"
     )?;
     for (at, is_begin, number) in in_order(&steps.iter().map(|step| (step.at, step.until)).collect::<Vec<_>>()) {
         let only: Vec<String> = match is_begin {
@@ -182,7 +182,8 @@ fn body(out: &mut String, addresses: &[String], steps: &[Action]) -> std::fmt::R
     writeln!(out, "EVENTS\n}}")
 }
 
-/// When which step begins or ends, in order: what ends at a moment ends before anything begins, unless it had no length.
+/// Returns the start and end events of the steps in order, as (time, is start, step number). At equal times, ends come
+/// before starts, except for zero-length steps.
 pub fn events(steps: &[Step]) -> Vec<(Span, bool, usize)> {
     in_order(&steps.iter().map(|step| (step.at, step.until)).collect::<Vec<_>>())
 }
