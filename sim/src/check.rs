@@ -1,10 +1,10 @@
-//! Clusters under test, in the test suite of whoever owns them.
+//! Runs scenarios from your own Rust test suite.
 //!
 //! ```no_run
 //! # use sim as faultline;
 //! #[test]
 //! fn survives() {
-//!     faultline::check("stretch.yaml").seeds(0..200).assert_lawful();
+//!     faultline::check("stretch.yaml").seeds(0..200).assert_passes();
 //! }
 //! ```
 
@@ -26,15 +26,17 @@ use crate::page::{self, Collector, Command, Page};
 use crate::plan::Plan;
 use crate::report::command::quoted;
 
-/// The runs of a scenario that are to obey every law and every expectation. `scenario` is the path of a scenario file, from the folder of the
-/// crate under test, the name of one of the library, or a [`Scenario`] built in Rust.
+/// Prepares runs of a scenario that must pass every invariant and expectation.
+///
+/// `scenario` is the path of a scenario file (relative to the crate under test), the name of a built-in scenario, or a
+/// [`Scenario`] built in Rust.
 pub fn check(scenario: impl Source) -> Check {
     Check { scenario: scenario.scenario().map(Arc::new), seeds: 0..1, jobs: None, folder: None }
 }
 
-/// Runs to be made.
+/// A set of runs to check, created by [`check`].
 #[derive(Debug)]
-#[must_use = "nothing runs before `run` or `assert_lawful`"]
+#[must_use = "nothing runs before `run` or `assert_passes`"]
 pub struct Check {
     scenario: Result<Arc<Scenario>, CheckError>,
     seeds: Range<u64>,
@@ -42,39 +44,39 @@ pub struct Check {
     folder: Option<PathBuf>,
 }
 
-/// Why there was nothing to run, or nothing could be kept of a failure.
+/// An error that prevents a check from running.
 #[derive(Debug, Error)]
 pub enum CheckError {
     /// The scenario file cannot be read.
     #[error("{}: {error}", path.display())]
     File {
-        /// Which.
+        /// Path of the file.
         path: PathBuf,
-        /// Why.
+        /// The I/O error.
         error: io::Error,
     },
-    /// The scenario is none.
+    /// The scenario is invalid.
     #[error(transparent)]
     Scenario(#[from] BuildError),
-    /// The range of seeds holds none, so that a green test would say nothing.
-    #[error("{} .. {} holds no seed", .0.start, .0.end)]
+    /// The seed range is empty, so a passing test would prove nothing.
+    #[error("the seed range {}..{} is empty", .0.start, .0.end)]
     NoSeeds(Range<u64>),
 }
 
-/// A run that broke a law or an expectation: the one with the smallest seed.
+/// The run with the smallest seed that violated an invariant or an expectation.
 #[derive(Clone, Debug)]
 pub struct Failure {
     /// The scenario's name.
     pub scenario: String,
     /// Its seed. The same seed gives the same run, on every machine.
     pub seed: u64,
-    /// The law, such as `R-LOG-MATCH`, or the expectation.
+    /// The violated invariant, such as `R-LOG-MATCH`, or expectation.
     pub law: String,
-    /// What was wrong, when, and what it meant.
+    /// The verdict: the violation, its time and its impact.
     pub what: String,
     /// The replay file, for `sim replay`, `sim shrink` and `sim odds`.
     pub replay: Result<PathBuf, String>,
-    /// The run as a page.
+    /// The HTML report of the run.
     pub page: Result<PathBuf, String>,
 }
 
@@ -83,22 +85,22 @@ impl fmt::Display for Failure {
         let Self { scenario, seed, law, what, replay, page } = self;
         writeln!(f, "{scenario}, seed {seed}: {law}")?;
         f.write_str(what)?;
-        for (name, file) in [("replay file", replay), ("page", page)] {
+        for (name, file) in [("replay file", replay), ("HTML report", page)] {
             match file {
                 Ok(path) => writeln!(f, "  {name:<12} {}", path.display())?,
-                Err(why) => writeln!(f, "  {name:<12} none: {why}")?,
+                Err(why) => writeln!(f, "  {name:<12} not written: {why}")?,
             }
         }
         Ok(())
     }
 }
 
-/// What [`check`] takes.
+/// A source of a scenario, as accepted by [`check`].
 pub trait Source {
-    /// The scenario.
+    /// Loads the scenario.
     ///
     /// # Errors
-    /// There is none, or it is not valid.
+    /// The scenario does not exist or is invalid.
     fn scenario(self) -> Result<Scenario, CheckError>;
 }
 
@@ -119,14 +121,14 @@ impl Source for &Path {
     }
 }
 
-/// A path where it looks like one, with a dot or a slash; otherwise a name of the library.
+/// A path if it contains a dot or a slash, otherwise the name of a built-in scenario.
 impl Source for &str {
     fn scenario(self) -> Result<Scenario, CheckError> {
         if base::is_path(self) { Path::new(self).scenario() } else { Ok(Scenario::library(self)?) }
     }
 }
 
-/// A scenario that was built, or why it was not.
+/// The result of building a scenario.
 impl<E: Into<CheckError>> Source for Result<Scenario, E> {
     fn scenario(self) -> Result<Scenario, CheckError> {
         self.map_err(Into::into)
@@ -134,30 +136,30 @@ impl<E: Into<CheckError>> Source for Result<Scenario, E> {
 }
 
 impl Check {
-    /// The seeds to run. Without it there is one run, with seed 0.
+    /// Sets the seeds to run. The default is seed 0 only.
     pub fn seeds(self, seeds: Range<u64>) -> Self {
         Self { seeds, ..self }
     }
 
-    /// One seed, such as that of a failure.
+    /// Runs only one seed, such as that of a failure.
     pub fn seed(self, seed: u64) -> Self {
         self.seeds(seed..seed.saturating_add(1))
     }
 
-    /// So many runs at a time, if not one for each core.
+    /// Sets the number of parallel runs. The default is one per core.
     pub fn jobs(self, jobs: usize) -> Self {
         Self { jobs: Some(jobs.max(1)), ..self }
     }
 
-    /// Where a failure leaves its files, if not in `faultline` within cargo's target folder.
+    /// Sets the directory for a failure's files. The default is `faultline` in cargo's target directory.
     pub fn leaves_in(self, folder: impl Into<PathBuf>) -> Self {
         Self { folder: Some(folder.into()), ..self }
     }
 
-    /// Makes the runs. `Some` is the failure with the smallest seed.
+    /// Executes the runs and returns the failure with the smallest seed, if any.
     ///
     /// # Errors
-    /// There is no valid scenario, or no seed.
+    /// The scenario is invalid, or the seed range is empty.
     pub fn run(self) -> Result<Option<Failure>, CheckError> {
         let scenario = self.scenario?;
         if self.seeds.is_empty() {
@@ -168,21 +170,29 @@ impl Check {
         Ok(seed.and_then(|seed| failure(scenario, seed, &self.folder.unwrap_or_else(own_folder))))
     }
 
-    /// Makes the runs, and fails the test at the first that breaks a law or an expectation. Seed, replay file and page are named.
+    /// Executes the runs and asserts that all pass.
     ///
     /// # Panics
-    /// Then, and if there is nothing to run.
+    /// A run violates an invariant or an expectation; the message names its seed, replay file and HTML report. Also
+    /// panics if the scenario is invalid or the seed range is empty.
     #[track_caller]
-    pub fn assert_lawful(self) {
+    pub fn assert_passes(self) {
         match self.run() {
             Ok(None) => {}
             Ok(Some(failure)) => panic!("{failure}"),
             Err(error) => panic!("{error}"),
         }
     }
+
+    /// Former name of [`Self::assert_passes`].
+    #[doc(hidden)]
+    #[track_caller]
+    pub fn assert_lawful(self) {
+        self.assert_passes();
+    }
 }
 
-/// The smallest seed that fails. Seeds are tried in order, so that what lies below the first failure is tried in any case.
+/// Returns the smallest failing seed. Seeds start in order, so every seed below a failure is always tried.
 fn first_failure(scenario: &Arc<Scenario>, seeds: Range<u64>, jobs: usize) -> Option<u64> {
     let next = AtomicU64::new(seeds.start);
     let first = Mutex::new(None);
@@ -210,7 +220,7 @@ fn first_failure(scenario: &Arc<Scenario>, seeds: Range<u64>, jobs: usize) -> Op
     known()
 }
 
-/// Makes the run once more, now with somebody who looks on, and keeps what it leaves.
+/// Repeats a failing run with a collector attached, and writes its replay file and HTML report.
 fn failure(scenario: Arc<Scenario>, seed: u64, folder: &Path) -> Option<Failure> {
     let plan = Plan::new(scenario, Seeds::from(seed));
     let run = plan.begin();
@@ -228,15 +238,15 @@ fn failure(scenario: Arc<Scenario>, seed: u64, folder: &Path) -> Option<Failure>
         Ok(()) => Ok(path),
         Err(error) => Err(error.to_string()),
     };
-    // Where the folder cannot be made, the files tell why they cannot be written.
+    // If the directory cannot be created, writing the files reports the error.
     let _ = std::fs::create_dir_all(folder);
     let record = plan.record(&finished, checkpoints);
     let flt = file("flt").display().to_string();
     let page = Page {
         commands: vec![
-            Command { what: "The same run again", text: format!("sim {}", quoted(["replay", &flt])) },
-            Command { what: "Why it broke", text: format!("sim {}", quoted(["explain", &flt])) },
-            Command { what: "Make it small", text: format!("sim {}", quoted(["shrink", &flt])) },
+            Command { what: "Replay the run", text: format!("sim {}", quoted(["replay", &flt])) },
+            Command { what: "Explain the failure", text: format!("sim {}", quoted(["explain", &flt])) },
+            Command { what: "Shrink it to a minimal failure", text: format!("sim {}", quoted(["shrink", &flt])) },
         ],
         ..page::look_into(page, &plan, plan.begin())
     };
@@ -250,7 +260,8 @@ fn failure(scenario: Arc<Scenario>, seed: u64, folder: &Path) -> Option<Failure>
     })
 }
 
-/// Within the target folder that the running test was built in; cargo marks it. Elsewhere the current folder.
+/// Returns `faultline` in the running test's target directory, which cargo marks with `CACHEDIR.TAG`, or else the
+/// current directory.
 fn own_folder() -> PathBuf {
     let program = env::current_exe().unwrap_or_default();
     let target = program.ancestors().find(|folder| folder.join("CACHEDIR.TAG").is_file());

@@ -1,15 +1,15 @@
-//! The clock of a host: a monotonic one that may run too fast or too slow, and a wall clock that may also be off and jump.
+//! A host's clocks: a monotonic clock that may drift, and a wall clock that may also be offset and jump.
 
 use models::time::{Instant, Span};
 
-/// How the clock of a host differs from true time.
+/// Deviation of a host's clock from true time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct ClockProfile {
-    /// What the wall clock is ahead of the monotonic one, in nanoseconds; negative if it is behind.
+    /// Offset of the wall clock from the monotonic clock, in nanoseconds; negative if it is behind.
     pub offset_ns: i64,
-    /// How much too fast the clock runs, in parts per billion. Crystals stay below 200,000.
+    /// Drift in parts per billion; positive if the clock runs fast. Real crystals stay below 200,000.
     pub drift_ppb: i32,
-    /// What the monotonic clock shows at the beginning of the run.
+    /// Value of the monotonic clock at the start of the run.
     pub uptime: Span,
 }
 
@@ -24,7 +24,7 @@ pub(crate) struct Clock {
 
 impl Clock {
     pub(crate) fn new(profile: ClockProfile) -> Self {
-        assert!(profile.drift_ppb > -BILLION as i32, "a clock that stands still never fires a timer");
+        assert!(profile.drift_ppb > -BILLION as i32, "a stopped clock would never fire a timer");
         Self {
             offset_ns: profile.offset_ns,
             drift_ppb: profile.drift_ppb,
@@ -32,7 +32,7 @@ impl Clock {
         }
     }
 
-    /// The monotonic clock at the true time `at`.
+    /// Returns the monotonic clock's value at the true time `at`.
     pub(crate) fn monotonic(&self, at: Instant) -> Instant {
         let (true_time, local) = self.anchor;
         let passed = at - true_time;
@@ -41,13 +41,14 @@ impl Clock {
         local + Span::from_ns(drifted)
     }
 
-    /// The wall clock when the monotonic one shows `monotonic`, in nanoseconds since 1970. It stops at zero and at the end of its range.
+    /// Returns the wall clock's value for a monotonic reading, in nanoseconds since 1970. Saturates at both ends of its
+    /// range.
     pub(crate) fn wall(&self, monotonic: Instant) -> Instant {
         let shown = monotonic.as_ns().saturating_add(WALL_ORIGIN_NS);
         Instant::from_ns(shown.saturating_add_signed(self.offset_ns))
     }
 
-    /// How much true time passes until the clock has advanced by `local`: never less, at most 2 ns more.
+    /// Returns the true time needed for the clock to advance by `local`, rounded up by at most 2 ns.
     pub(crate) fn true_span(&self, local: Span) -> Span {
         if self.drift_ppb == 0 {
             return local;
@@ -56,9 +57,9 @@ impl Clock {
         Span::from_ns(scale(local.as_ns(), BILLION as u64, self.rate()).saturating_add(2))
     }
 
-    /// Runs faster or slower from `at` on, without a jump. Returns the drift before.
+    /// Changes the drift from `at` onwards, without a jump. Returns the previous drift.
     pub(crate) fn set_drift(&mut self, at: Instant, drift_ppb: i32) -> i32 {
-        assert!(drift_ppb > -BILLION as i32, "a clock that stands still never fires a timer");
+        assert!(drift_ppb > -BILLION as i32, "a stopped clock would never fire a timer");
         self.anchor = (at, self.monotonic(at));
         std::mem::replace(&mut self.drift_ppb, drift_ppb)
     }
@@ -75,8 +76,8 @@ impl Clock {
 
 const BILLION: i64 = 1_000_000_000;
 
-/// What the wall clock shows at the beginning of a run: 2026-01-01. A clock that is set back shows an earlier time, not none at all: servers
-/// make ids of it.
+/// Wall-clock time at the start of a run: 2026-01-01. It is far from zero so that a clock that is set back still shows
+/// a valid time, from which servers derive ids.
 const WALL_ORIGIN_NS: u64 = 1_767_225_600 * BILLION as u64;
 
 fn scale(value: u64, numerator: u64, denominator: u64) -> u64 {
@@ -106,7 +107,7 @@ fn only_the_wall_clock_jumps() {
     assert_eq!((clock.wall(at), clock.monotonic(at)), (Instant::from_ns(WALL_ORIGIN_NS - 2), at));
     clock.jump(10);
     assert_eq!((clock.wall(at), clock.monotonic(at)), shows(8));
-    // It goes on from wherever it was set.
+    // The clock keeps running from its new value.
     clock.jump(-3_600 * BILLION);
     assert_eq!(clock.wall(at + Span::from_ms(1)) - clock.wall(at), Span::from_ms(1));
 }

@@ -84,7 +84,7 @@ pub struct Difference {
     pub id: &'static str,
     /// Stable name with its unit, for scripts.
     pub metric: &'static str,
-    /// Name with its unit, for people.
+    /// Display name with its unit.
     #[serde(skip)]
     pub label: &'static str,
     /// Mean of the first scenario.

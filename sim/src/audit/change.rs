@@ -42,7 +42,8 @@ pub enum Change {
 }
 
 impl Change {
-    /// The size of the change, by which the search orders candidates: settings, then machines, then the last copy of the data.
+    /// Returns the cost by which the search orders candidates: settings are cheapest, then machines, then giving up
+    /// redundancy.
     pub(super) fn cost(&self) -> u32 {
         match self {
             Self::Setting { key: "min.insync.replicas", value } if value == "1" => 60,
@@ -55,7 +56,7 @@ impl Change {
         }
     }
 
-    /// The changed cluster.
+    /// Returns the cluster with the change applied.
     ///
     /// # Errors
     /// The result would be invalid.
@@ -100,7 +101,7 @@ impl Change {
             .map_err(|errors| errors.iter().map(|error| error.message.as_str()).collect())
     }
 
-    /// The change as an instruction.
+    /// Formats the change as an instruction.
     pub fn text(&self, cluster: &Scenario) -> String {
         let voter = if cluster.is_kraft() { "KRaft controller" } else { "ZooKeeper server" };
         let place = |site: &str| match cluster.topology.site(site) {
@@ -122,7 +123,7 @@ impl Change {
         }
     }
 
-    /// The price of the change that no measurement shows.
+    /// Describes the trade-off of the change that the simulation does not measure.
     pub fn price(&self, cluster: &Scenario) -> Option<String> {
         Some(match self {
             Self::Setting { key: "min.insync.replicas", value } => {
@@ -152,7 +153,8 @@ impl Change {
     }
 }
 
-/// Sets of changes that may each remove one of `causes` from a cluster that must resume writes within `max_outage`.
+/// Returns sets of changes that may each remove one of `causes` from a cluster that must resume writes within
+/// `max_outage`.
 pub(super) fn proposals(cluster: &Scenario, causes: &[CauseId], max_outage: Span) -> Vec<Vec<Change>> {
     if server_sites(cluster).len() == 1 && causes.contains(&CauseId::ClientDown) {
         return vec![vec![Change::Spread]];
@@ -200,7 +202,7 @@ pub(super) fn proposals(cluster: &Scenario, causes: &[CauseId], max_outage: Span
     all
 }
 
-/// Id and host of each voter.
+/// Returns the id and host of each voter.
 fn voters(cluster: &Scenario) -> Vec<(i32, HostId)> {
     match &cluster.cluster.kafka.quorum {
         Some(quorum) => {
@@ -211,14 +213,15 @@ fn voters(cluster: &Scenario) -> Vec<(i32, HostId)> {
     }
 }
 
-/// The next `node.id` or `broker.id`.
+/// Returns the next free `node.id` or `broker.id`.
 fn next_node_id(cluster: &Scenario) -> i32 {
     let kafka = &cluster.cluster.kafka;
     let controllers = kafka.quorum.iter().flat_map(|quorum| &quorum.controllers).map(|it| it.id.0);
     kafka.brokers.iter().map(|it| it.id.0).chain(controllers).max().unwrap_or(0).saturating_add(1)
 }
 
-/// Changes after which no site holds half of the voters: additions, after `moves` of voters that have a host to themselves.
+/// Returns changes after which no site holds half of the voters. If `moves` is set, voters with a dedicated host are
+/// moved before any are added.
 fn balance_voters(cluster: &Scenario, moves: bool) -> Option<Vec<Change>> {
     let (topology, deployment, mut voters) = (&cluster.topology, cluster.deployment(), voters(cluster));
     let mut sites: Vec<&str> = server_sites(cluster).into_iter().map(|site| topology.site_name(site)).collect();
@@ -259,7 +262,7 @@ fn balance_voters(cluster: &Scenario, moves: bool) -> Option<Vec<Change>> {
     (!changes.is_empty()).then_some(changes)
 }
 
-/// A broker for the site with the fewest, if another site has more or every broker already holds a replica.
+/// Proposes a broker for the site with the fewest, if that site has fewer brokers than `min.insync.replicas`.
 fn add_broker(cluster: &Scenario) -> Option<Change> {
     let mut counts: BTreeMap<SiteId, usize> = BTreeMap::new();
     cluster.cluster.kafka.brokers.iter().for_each(|it| *counts.entry(site_of(cluster, it.host)).or_default() += 1);
@@ -291,7 +294,8 @@ fn spread(cluster: &mut Scenario) -> Result<(), String> {
     set_racks(cluster)
 }
 
-/// A new site is as far from all others as the farthest two are apart.
+/// Returns the site of that name, adding it if necessary. A new site gets the highest existing latency to every other
+/// site.
 fn find_or_add_site(cluster: &mut Scenario, name: &str) -> SiteId {
     let topology = &mut cluster.topology;
     topology.site(name).unwrap_or_else(|| {

@@ -58,12 +58,12 @@ pub struct Failure {
     pub isolated: Option<SiteId>,
 }
 
-/// The length of a temporary failure, given the goal's longest outage.
+/// Returns the length of a temporary failure, given the goal's longest outage.
 pub fn length(max_outage: Span) -> Span {
     max_outage.max(MARGIN) + MARGIN
 }
 
-/// The standard failures of a cluster.
+/// Returns the standard failures of a cluster.
 pub fn standard(cluster: &Scenario, max_outage: Span) -> Vec<Failure> {
     let (cluster, length) = (without_faults(cluster), length(max_outage));
     let (sites, topology) = (server_sites(&cluster), &cluster.topology);
@@ -129,7 +129,7 @@ pub fn standard(cluster: &Scenario, max_outage: Span) -> Vec<Failure> {
     all
 }
 
-/// The cluster without its faults and expectations, and with a producer in every site that has brokers.
+/// Returns the cluster without its faults and expectations, and with a producer in every site that has brokers.
 pub fn without_faults(cluster: &Scenario) -> Scenario {
     let mut cluster = cluster.clone();
     (cluster.faults, cluster.chaos, cluster.demonstrates) = (Vec::new(), None, None);
@@ -147,7 +147,7 @@ pub fn without_faults(cluster: &Scenario) -> Scenario {
     cluster
 }
 
-/// Sites with a broker or a voter.
+/// Returns the sites that have a broker or a voter.
 pub(super) fn server_sites(cluster: &Scenario) -> Vec<SiteId> {
     let deployment = cluster.deployment();
     let has_server = |site: &SiteId| deployment.own().any(|it| it.is_server() && site_of(cluster, it.host) == *site);
@@ -169,7 +169,7 @@ pub(super) fn add_host(cluster: &mut Scenario, name: &str, site: SiteId, like: H
     HostId((topology.hosts.len() - 1) as u16)
 }
 
-/// A failure's name as one word, such as `london-lost`.
+/// Returns a failure's name as one word, such as `london-lost`.
 pub fn slug(name: &str) -> String {
     name.split([' ', '/']).filter(|word| !word.is_empty()).collect::<Vec<_>>().join("-")
 }

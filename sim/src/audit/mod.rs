@@ -26,7 +26,7 @@ pub struct Goal {
     /// Longest write outage. Producers in an isolated site are exempt: no cluster can serve them.
     #[serde(rename = "max_outage_ns")]
     pub max_outage: Span,
-    /// Most acknowledged records lost.
+    /// Maximum number of acknowledged records lost.
     pub max_lost: u64,
 }
 

@@ -8,7 +8,7 @@ use scenarios::Scenario;
 use super::change::{Change, proposals};
 use super::{Audit, Interrupted, Outcome, failure};
 
-/// Most variants of a cluster that one search simulates.
+/// Maximum number of cluster variants that one search simulates.
 pub const MOST_CANDIDATES: usize = 40;
 
 /// Changes that were simulated and met the goal.
@@ -33,7 +33,7 @@ pub struct Search {
     pub hit_limit: bool,
 }
 
-/// Whether every failure that the goal covers met it.
+/// Returns whether every failure that the goal covers met it.
 pub fn meets_goal(matrix: &[Outcome]) -> bool {
     matrix.iter().all(|outcome| outcome.meets_goal != Some(false))
 }
@@ -75,13 +75,13 @@ impl Audit<'_> {
     }
 }
 
-/// Causes of the failures that missed the goal.
+/// Returns the causes of the failures that missed the goal.
 fn causes(outcomes: &[Outcome]) -> Vec<CauseId> {
     let missed = || outcomes.iter().filter(|outcome| outcome.meets_goal == Some(false)).flat_map(|it| &it.causes);
     CauseId::ALL.iter().copied().filter(|id| missed().any(|cause| cause.id == id.word())).collect()
 }
 
-/// A later value of a setting replaces an earlier one.
+/// Concatenates changes. A later value of a setting replaces an earlier one.
 fn combine(changes: &[Change], more: Vec<Change>) -> Vec<Change> {
     let key = |change: &Change| if let Change::Setting { key, .. } = change { Some(*key) } else { None };
     let is_kept = |change: &&Change| key(change).is_none() || more.iter().all(|other| key(other) != key(change));

@@ -107,7 +107,7 @@ pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
         let chain = if invariant.is_some() { chain(&plan, violation) } else { Vec::new() };
         write!(out, "{}", events(&plan, &needed, &chain, &timeline, violation))?;
     }
-    write!(out, "\nWhat next\n{}", text::next_step("look at it", &page))?;
+    write!(out, "\nWhat next\n{}", text::next_step("HTML report", &page))?;
     Ok(interrupted.unwrap_or(if violation.is_some() && !args.exit_zero { Exit::Broken } else { Exit::Clean }))
 }
 

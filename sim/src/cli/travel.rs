@@ -16,20 +16,21 @@ use crate::travel::tape::{Head, NodeNoted, SNAPSHOTS, Tape};
 use crate::travel::words;
 use replay::story::apart::Story;
 
-/// Events shown ahead.
+/// Number of upcoming events to show.
 const AHEAD: usize = 8;
 
-/// A moment as it is typed and printed: after the end of the start-up, or before it with a minus sign.
+/// Parses a time relative to the end of the warm-up; a minus sign means before it.
 ///
 /// # Errors
-/// It is none.
+/// The text is not a time.
 pub(super) fn parse_moment(text: &str, start: Instant) -> Result<Instant, String> {
     let (back, rest) = match text.strip_prefix('-') {
         Some(rest) => (true, rest),
         None => (false, text.strip_prefix('+').unwrap_or(text)),
     };
-    let span = length(rest)
-        .ok_or_else(|| format!("{text}: expected a time after the end of the start-up, such as 95.5s, 2m or -3s"))?;
+    let span = length(rest).ok_or_else(|| {
+        format!("{text}: expected a time relative to the end of the warm-up, such as 95.5s, 2m or -3s")
+    })?;
     Ok(if back { Instant::ZERO + (start - Instant::ZERO).saturating_sub(span) } else { start + span })
 }
 
@@ -37,7 +38,7 @@ fn run_of(record: &Record) -> Run {
     Run::new(record.scenario.clone(), record.seeds, &record.schedule)
 }
 
-/// Says so if the run on the tape is not the recorded one.
+/// Compares the checkpoints of a replay with the recorded ones.
 struct Check<'a> {
     record: &'a Record,
     passed: usize,
@@ -56,11 +57,14 @@ impl<'a> Check<'a> {
         self.passed += 1;
     }
 
-    /// The exit status of whoever looked at the run, and a line if it is not the recorded one.
+    /// Returns the exit status, and prints a warning if the run diverged from the recording.
     fn verdict(&self, out: &mut impl Write, start: Instant) -> io::Result<Exit> {
         if let Some(at) = self.wrong {
             let at = moment(at, start);
-            writeln!(out, "\nThis is not the recorded run: it differs before {at}. `sim replay FILE` says more.")?;
+            writeln!(
+                out,
+                "\nThis is not the recorded run: it diverges before {at}. Run `sim replay FILE` for details."
+            )?;
             return Ok(Exit::Internal);
         }
         Ok(Exit::Clean)
@@ -70,20 +74,20 @@ impl<'a> Check<'a> {
 /// Jumps to each of `moments` and prints the state there.
 ///
 /// # Errors
-/// A moment is none, or the output cannot be written.
+/// A time is invalid, or the output cannot be written.
 pub(super) fn at(record: &Record, moments: &[String], out: &mut impl Write) -> Result<Exit, Failure> {
     let run = run_of(record);
     let start = run.start();
     let moments: Vec<_> =
         moments.iter().map(|text| parse_moment(text, start)).collect::<Result<_, _>>().map_err(flag("--at"))?;
     let mut check = Check::new(record);
-    // A few jumps do not pay for a dense tape.
+    // For a few jumps, dense snapshots are not worth their cost.
     let snapshots = (8 * moments.len()).clamp(2, SNAPSHOTS);
     let mut tape = Tape::record(run, snapshots, &mut |checkpoint| check.pass(checkpoint));
     for at in moments {
         if at > tape.end() {
             let end = moment(tape.end(), start);
-            return Err(Failure::Input(format!("--at {}: the run is over at {end}", moment(at, start))));
+            return Err(Failure::Input(format!("--at {}: the run ends at {end}", moment(at, start))));
         }
         tape.wind_to(at);
         place(&tape, out)?;
@@ -93,10 +97,10 @@ pub(super) fn at(record: &Record, moments: &[String], out: &mut impl Write) -> R
     Ok(check.verdict(out, start)?)
 }
 
-/// Tells the story up to a moment, and the state there.
+/// Prints the timeline up to a time, and the state at that point.
 ///
 /// # Errors
-/// The moment is none, or the output cannot be written.
+/// The time is invalid, or the output cannot be written.
 pub(super) fn until(record: &Record, until: &str, out: &mut impl Write) -> Result<Exit, Failure> {
     let run = run_of(record);
     let start = run.start();
@@ -118,10 +122,10 @@ fn flag(name: &'static str) -> impl Fn(String) -> Failure {
 
 fn phase(run: &Run) -> &'static str {
     match run.phase() {
-        Phase::StartUp => "start-up",
+        Phase::StartUp => "warm-up",
         Phase::Faults => "fault phase",
-        Phase::Quiet => "quiet phase",
-        Phase::LastRead { .. } => "last read",
+        Phase::Quiet => "recovery phase",
+        Phase::LastRead { .. } => "final read",
         Phase::Over { .. } => "the run is over",
     }
 }
@@ -134,14 +138,14 @@ fn place(tape: &Tape, out: &mut impl Write) -> io::Result<()> {
 fn state(head: &Head, out: &mut impl Write) -> io::Result<()> {
     write!(out, "{}", head.board.text(head.run.simulation(), head.run.start()))?;
     if head.run.is_broken() {
-        writeln!(out, "  law          one is broken already")?;
+        writeln!(out, "  invariant    one has already been violated")?;
     }
     Ok(())
 }
 
 fn ahead(tape: &Tape, out: &mut impl Write) -> io::Result<()> {
     let next = tape.ahead(AHEAD, |noted| !matches!(noted.what, What::Effect(_)));
-    writeln!(out, "{}", if next.is_empty() { "nothing follows" } else { "next" })?;
+    writeln!(out, "{}", if next.is_empty() { "no more events" } else { "next" })?;
     tell(tape.head(), &next, out)
 }
 
@@ -154,15 +158,15 @@ fn tell(head: &Head, happened: &[NodeNoted], out: &mut impl Write) -> io::Result
 }
 
 const HELP: &str = "\
-n [COUNT]   on to the next input that a process is given      b [COUNT]   back to the one before
-o [COUNT]   on to the next observation                        p [COUNT]   back to the one before
-+100ms      on by a length of time                            -5s         back by it
-@95.5s      to a moment after the end of the start-up         s           state
-/TEXT       on to the next observation with TEXT              ?TEXT       back to the one before
-a           what comes next                                   q           quit
+n [COUNT]   next input to a process                           b [COUNT]   previous input
+o [COUNT]   next observation                                  p [COUNT]   previous observation
++100ms      forward by a duration                             -5s         back by a duration
+@95.5s      go to a time after the end of the warm-up         s           print the state
+/TEXT       next observation that contains TEXT               ?TEXT       previous one
+a           list the upcoming events                          q           quit
 ";
 
-/// Steps through the run as commands from standard input say.
+/// Steps through the run, reading commands from standard input.
 ///
 /// # Errors
 /// The input cannot be read, or the output cannot be written.
@@ -202,7 +206,7 @@ pub(super) fn step(record: &Record, out: &mut impl Write) -> Result<Exit, Failur
     Ok(exit)
 }
 
-/// Moves as `command` says. Returns what is wrong with the command, if anything.
+/// Executes a movement command. The inner result is an error message if the command is invalid.
 fn go(tape: &mut Tape, command: &str, out: &mut impl Write) -> io::Result<Result<(), String>> {
     let is_input = |noted: &NodeNoted| matches!(noted.what, What::Input(_));
     let is_observed = |noted: &NodeNoted| matches!(noted.what, What::Observed(_));
@@ -241,7 +245,7 @@ fn go(tape: &mut Tape, command: &str, out: &mut impl Write) -> io::Result<Result
                     Ok(at) => at,
                     Err(what) => return Ok(Err(what)),
                 },
-                _ => return Ok(Err(format!("{command}: expected a length of time, such as {word}100ms or {word}5s"))),
+                _ => return Ok(Err(format!("{command}: expected a duration, such as {word}100ms or {word}5s"))),
             };
             tape.wind_to(to);
             place(tape, out)?;
@@ -254,7 +258,7 @@ fn go(tape: &mut Tape, command: &str, out: &mut impl Write) -> io::Result<Result
 fn arrived(tape: &Tape, found: Option<Vec<NodeNoted>>, out: &mut impl Write) -> io::Result<bool> {
     match &found {
         Some(happened) => tell(tape.head(), happened, out)?,
-        None => writeln!(out, "there is none")?,
+        None => writeln!(out, "not found")?,
     }
     place(tape, out)?;
     Ok(found.is_some())

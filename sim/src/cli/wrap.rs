@@ -1,4 +1,4 @@
-//! Reports as a terminal shows them: long lines at its width, and colours.
+//! Wraps and colours reports for a terminal.
 
 use std::borrow::Cow;
 use std::io::{self, Write};
@@ -8,18 +8,19 @@ use textwrap::{Options, WordSplitter};
 use super::paint::painted;
 use crate::report::command::program;
 
-/// Narrower than this a text is not read, and further right than half of it no column of text begins.
+/// Minimum terminal width for wrapping. Narrower output is left as it is.
 const LEAST: usize = 40;
 
-/// A writer that wraps lines between words. Commands stay whole, since they are pasted, and so do tables and plots.
+/// A writer that wraps lines at word boundaries. Commands are not wrapped, so that they can be pasted; nor are tables
+/// and plots.
 pub(super) struct Wrapped<W: Write> {
     to: W,
-    /// Nothing is wrapped without it.
+    /// Wrapping width; `None` disables wrapping.
     width: Option<usize>,
     colours: bool,
-    /// The beginning of a line.
+    /// The incomplete current line.
     line: Vec<u8>,
-    /// What commands begin with.
+    /// Prefix that identifies a command line.
     program: String,
 }
 
@@ -57,7 +58,7 @@ impl<W: Write> Write for Wrapped<W> {
     }
 
     fn flush(&mut self) -> io::Result<()> {
-        // A prompt has no end of line.
+        // A prompt has no trailing newline.
         self.write_line()?;
         self.to.flush()
     }
@@ -65,12 +66,12 @@ impl<W: Write> Write for Wrapped<W> {
 
 impl<W: Write> Drop for Wrapped<W> {
     fn drop(&mut self) {
-        // Standard output remembers by itself what it could not take.
+        // `Stdout` records write errors itself.
         let _ = self.flush();
     }
 }
 
-/// The line in several where it is longer than `width`; what comes below stands under the beginning of its text.
+/// Wraps a line that is longer than `width`, indenting the continuation lines to its text column.
 fn wrapped(line: &str, width: usize) -> Cow<'_, str> {
     let text = line.trim_end_matches('\n');
     if textwrap::core::display_width(text) <= width {
@@ -83,7 +84,7 @@ fn wrapped(line: &str, width: usize) -> Cow<'_, str> {
     format!("{}{end}", lines.join("\n")).into()
 }
 
-/// Where the text of a line begins: behind the last gap of two or more blanks within its first `most` columns.
+/// Returns the column after the last gap of two or more spaces within the first `most` columns.
 fn text_column(text: &str, most: usize) -> usize {
     let mut column = 0;
     let mut blanks = 2;
@@ -107,14 +108,14 @@ mod tests {
     fn printed(text: &str, width: usize) -> String {
         let mut out = Vec::new();
         let mut wrapped = Wrapped::new(&mut out, Some(width), false);
-        // As `write!` does it: in pieces.
+        // Write in pieces, as `write!` does.
         text.as_bytes().chunks(7).for_each(|piece| wrapped.write_all(piece).unwrap());
         drop(wrapped);
         String::from_utf8(out).unwrap()
     }
 
     #[test]
-    fn what_is_wrapped_stands_under_its_text() {
+    fn continuation_lines_are_indented_to_the_text_column() {
         let story = "     +39.960  clients    1024 records of producer-london-2 end without an outcome\n";
         let expected = "     +39.960  clients    1024 records of\n                         producer-london-2 end\n\
                         \x20                        without an outcome\n";
@@ -128,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn commands_and_tables_stay_whole() {
+    fn commands_and_tables_are_not_wrapped() {
         for line in [
             format!("  run it again     {} run 'my own cluster.yaml' --seed 1\n", program()),
             "| variant | a table with a long row | and a second long cell |\n".to_owned(),

@@ -1,4 +1,4 @@
-//! The answer to a run: its status, its effects on clients with the worst first, and their causes.
+//! The result of a run: its status, its effects on clients (worst first), and their causes.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -27,7 +27,7 @@ const MINOR_SHARE: u64 = 5;
 pub enum Status {
     /// Nothing worse than an ordinary failover.
     Pass,
-    /// No promise was broken, but clients suffered.
+    /// No guarantee was violated, but clients were affected.
     Degraded,
     /// An invariant, an expectation or a limit was violated.
     Fail,
@@ -54,7 +54,7 @@ pub struct Effect {
     pub text: String,
 }
 
-/// Everything that the first lines of a report say.
+/// The content of a report's summary: verdict, effects and causes.
 #[derive(Clone, Debug)]
 pub struct Answer {
     /// The verdict.
@@ -82,7 +82,7 @@ pub struct Metrics {
     pub headline: String,
     /// See [`Impact::write_outage`].
     pub write_outage_ns: Span,
-    /// Acknowledged records that are gone.
+    /// Acknowledged records that were lost.
     pub lost_records: u64,
     /// Sends that ended with an error, indeterminate ones included.
     pub failed_sends: u64,
@@ -94,7 +94,7 @@ pub struct Metrics {
     pub split_brain_ns: Span,
     /// Whether the cluster recovered.
     pub recovered: bool,
-    /// Time from the last fault until it had.
+    /// Time from the last fault until recovery.
     pub recovery_ns: Option<Span>,
     /// Share of records acknowledged within 1 s, in parts per million; `None` without producers.
     pub availability_ppm: Option<u64>,
@@ -109,12 +109,12 @@ pub struct Metrics {
 pub struct NamedCause {
     /// See [`replay::impact::CauseId`].
     pub id: String,
-    /// The sentence.
+    /// Description of the cause, as one sentence.
     pub text: String,
 }
 
 impl Answer {
-    /// The answer to a finished run of `scenario` that `recorder` has observed.
+    /// Builds the answer for a finished run of `scenario` that `recorder` has observed.
     pub fn new(scenario: &Scenario, finished: &Finished, recorder: Recorder) -> Self {
         let impact = recorder.finish(finished.outcome.ended, &finished.judgement, &finished.clusters);
         let mut effects = violations::effects(finished);
@@ -138,7 +138,7 @@ impl Answer {
         }
     }
 
-    /// Finishes a run that has not begun, and returns it with its answer.
+    /// Executes a fresh run to its end, and returns it with its answer.
     pub fn of_run(run: Run) -> (Finished, Self) {
         let scenario = run.scenario().clone();
         let mut recorder = Recorder::new(&scenario);
@@ -156,12 +156,12 @@ impl Answer {
         self.status = self.effects[0].status;
     }
 
-    /// The worst effect.
+    /// Returns the text of the worst effect.
     pub fn headline(&self) -> &str {
         &self.effects[0].text
     }
 
-    /// The headline figures.
+    /// Returns the headline metrics.
     pub fn metrics(&self) -> Metrics {
         let impact = &self.impact;
         let named = |cause: &Cause| NamedCause { id: cause.id.word().to_owned(), text: cause.text.clone() };
@@ -208,7 +208,7 @@ fn with_cluster(cause: &Cause, scenario: &Scenario) -> Cause {
     Cause { text: format!("{name}: {}", cause.text), ..cause.clone() }
 }
 
-/// Settings and release behaviours of a scenario that the models lack.
+/// Returns the scenario's settings and version-specific behaviours that are not simulated.
 pub fn not_simulated(scenario: &Scenario) -> Vec<String> {
     let mut all: Vec<String> = scenario.not_simulated().iter().map(ToString::to_string).collect();
     let gaps = |one: Scenario| one.cluster.gaps_for(!one.workload.groups().is_empty() || !one.mirrors.is_empty());

@@ -1,4 +1,4 @@
-//! The cluster at a moment, as its observations tell it: who leads what, who is in sync, what is broken.
+//! The cluster's state at a point in time, derived from observations: faults, leaders, ISRs and sessions.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -13,10 +13,10 @@ use crate::kernel::{Observer, Simulation, Unacknowledged};
 use models::node::Node;
 use replay::story::many;
 
-/// More lines of a kind than this are counted, not shown.
+/// Maximum number of lines per kind; the rest are counted.
 const MOST: usize = 40;
 
-/// Keeps what an operator would look up. Cheap to clone as long as nobody writes to either copy.
+/// Tracks the state that an operator would look up. Cheap to clone until either copy is modified.
 #[derive(Clone, Debug)]
 pub struct Board {
     deployment: Arc<Deployment>,
@@ -38,7 +38,7 @@ struct Server {
 
 #[derive(Clone, Debug, Default)]
 struct Partition {
-    /// Leaders that have not given up, by epoch.
+    /// Brokers that still act as leader, by leader epoch.
     leaders: BTreeMap<i32, ProcessId>,
     isr: Option<(i32, Arc<[BrokerId]>)>,
     replicas: BTreeMap<ProcessId, Replica>,
@@ -86,7 +86,7 @@ impl Observer for Board {
 }
 
 impl Board {
-    /// Before anything was observed.
+    /// Creates an empty board.
     pub fn new(deployment: Arc<Deployment>) -> Self {
         Self {
             deployment,
@@ -166,7 +166,7 @@ impl Board {
         self.partitions.entry(partition).or_default().replicas.entry(who).or_default()
     }
 
-    /// The state in words. Moments are told relative to `start`.
+    /// Formats the state, with times relative to `start`.
     pub fn text(&self, sim: &Simulation<Node>, start: Instant) -> String {
         let mut out = String::new();
         let name = |id: ProcessId| self.deployment.name(id);
@@ -178,7 +178,7 @@ impl Board {
         }
         let controllers: Vec<_> =
             self.controllers.iter().map(|(who, epoch)| format!("{} (epoch {epoch})", name(*who))).collect();
-        let controllers = if controllers.is_empty() { "nobody".to_owned() } else { controllers.join(", ") };
+        let controllers = if controllers.is_empty() { "none".to_owned() } else { controllers.join(", ") };
         if self.deployment.brokers().next().is_some() {
             let _ = writeln!(out, "  controller   {controllers}; newest epoch {}", self.newest_controller);
         }
@@ -202,10 +202,10 @@ impl Board {
         for process in &self.deployment.processes {
             let (who, name) = (process.id, &process.name);
             if let Some(since) = self.paused.get(&who) {
-                let _ = writeln!(out, "  process      {name} stands still since {}", moment(*since, start));
+                let _ = writeln!(out, "  process      {name} paused since {}", moment(*since, start));
             } else if !sim.is_up(who) {
                 let life = sim.incarnation(who);
-                let _ = writeln!(out, "  process      {name} is down (lives so far: {life})");
+                let _ = writeln!(out, "  process      {name} is down (incarnation {life})");
             }
             if let Some((state, session)) = self.sessions.get(&who) {
                 let state = format!("{state:?}").to_lowercase();
@@ -237,16 +237,17 @@ impl Board {
 }
 
 fn connections(out: &mut String, all: &[Unacknowledged], now: Instant, deployment: &Deployment) {
-    // What was sent a moment ago is on every busy connection; what waits for a timer is news.
+    // Every busy connection has recent data in flight. List only those that wait for a retransmission timer.
     let late = |one: &&Unacknowledged| one.backoff > 0 || now.since(one.since) > Span::from_ms(200);
     for one in all.iter().filter(late).take(MOST) {
         let again = match one.retransmission {
             Instant::MAX => String::new(),
-            at => format!(", sent again in {}", at.since(now)),
+            at => format!(", retransmission in {}", at.since(now)),
         };
         let _ = writeln!(
             out,
-            "  unacked      {} -> {}: {} for {}, {} more wait, timeout doubled {} times to {}, round trip {}, window of {}{again}{}",
+            "  unacked      {} -> {}: {} for {}, {} more queued, timeout doubled {} times to {}, round trip {}, \
+             window of {}{again}{}",
             deployment.name(one.from),
             deployment.name(one.to),
             many(one.sent.into(), "segment"),
@@ -256,14 +257,17 @@ fn connections(out: &mut String, all: &[Unacknowledged], now: Instant, deploymen
             one.timeout,
             one.round_trip,
             many(one.congestion_window.into(), "packet"),
-            if one.is_half_open { "; half open: the other end is gone" } else { "" },
+            if one.is_half_open { "; half-open: the peer is gone" } else { "" },
         );
     }
     let (late_count, all_count) = (all.iter().filter(late).count(), all.len());
-    let _ = writeln!(out, "  unacked      {all_count} directions of connections, {late_count} of them for over 200 ms");
+    let _ = writeln!(
+        out,
+        "  unacked      {all_count} connection directions with data in flight, {late_count} of them for over 200 ms"
+    );
 }
 
-/// A moment relative to the end of the start-up.
+/// Formats a time relative to the end of the warm-up.
 pub fn moment(at: Instant, start: Instant) -> String {
     let (sign, span) = if at >= start { ('+', at - start) } else { ('-', start - at) };
     let ns = span.as_ns();

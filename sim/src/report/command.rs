@@ -1,9 +1,9 @@
-//! Commands to be pasted into a shell.
+//! Formats commands that can be pasted into a shell.
 
 use std::borrow::Cow;
 use std::env;
 
-/// Words as a shell reads them.
+/// Joins words with shell quoting.
 pub fn quoted<W: AsRef<str>>(words: impl IntoIterator<Item = W>) -> String {
     let quote = |word: W| {
         // Only a NUL cannot be quoted, and no argument has one.
@@ -12,15 +12,15 @@ pub fn quoted<W: AsRef<str>>(words: impl IntoIterator<Item = W>) -> String {
     words.into_iter().map(quote).collect::<Vec<_>>().join(" ")
 }
 
-/// This program as it was called, with these words after it.
+/// Returns a command line that runs this program with the given arguments.
 pub fn command<W: AsRef<str>>(words: impl IntoIterator<Item = W>) -> String {
     format!("{} {}", program(), quoted(words))
 }
 
-/// What this program is called by: its name or path, or cargo within the checkout.
+/// Returns how this program was invoked: its name or path, or `cargo run` in a checkout.
 pub fn program() -> String {
     let package = env!("CARGO_PKG_NAME");
-    // `cargo run` tells the program whose package it runs.
+    // `cargo run` sets this variable to the package that it runs.
     if env::var_os("CARGO_PKG_NAME").is_some_and(|running| running == package) {
         let release = if cfg!(debug_assertions) { "" } else { " --release" };
         return format!("cargo run{release} -p {package} --");

@@ -1,4 +1,4 @@
-//! The impact of a run in words, the worst effect first.
+//! Describes the impact of a run, worst effect first.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,19 +18,19 @@ use super::answer::{Effect, LONGEST_PASSING_OUTAGE, Status};
 use super::numbers::percent;
 use crate::run::Finished;
 
-/// More names than this are counted.
+/// Maximum number of names to list; longer lists become a count.
 const MOST_NAMES: usize = 3;
-/// Availability from which on nothing is said about it, in parts per million.
+/// Availability at or above which it is not mentioned, in parts per million.
 const FULLY_AVAILABLE: u64 = 999_900;
 
-/// All effects on clients. There is at least one.
+/// Returns all effects on clients. There is at least one.
 pub(super) fn of(scenario: &Scenario, finished: &Finished, impact: &Impact) -> Vec<Effect> {
     let mut list = Effects { scenario, deployment: scenario.deployment(), impact, all: Vec::new() };
     list.data_loss();
     if finished.judgement.recovery.is_none() {
         list.recovery(finished);
     }
-    // On a slow link writes trickle through without a long stall. The late ones are then the worse news.
+    // On a slow link, writes trickle through without a long stall. Their latency is then the worse effect.
     let counts = &impact.summary.counts;
     let late_seconds = (counts.sent - counts.acknowledged_promptly.min(counts.sent))
         / u64::from(scenario.workload.records_per_second.max(1));
@@ -258,7 +258,7 @@ impl Effects<'_> {
             let (reader, delay) = (stall.reader.name(&self.deployment), about(stall.delay));
             let effect = format!("{reader} was up to {delay} behind acknowledged writes");
             self.add("consumer-delay", false, effect);
-            // Late records are the worst news of a run in which little else happened.
+            // Late records are the worst effect of a run in which little else happened.
             if stall.delay > impact.write_outage().max(impact.longest_metadata_stall()) * 2
                 && impact.failed_rebalances == 0
             {
@@ -289,7 +289,7 @@ impl Effects<'_> {
         }
     }
 
-    /// Statements of what did not go wrong. Each is made only if it was measured.
+    /// Adds statements about what did not go wrong, each only if it was measured.
     fn good_news(&mut self, finished: &Finished) {
         let impact = self.impact;
         if impact.summary.counts.sent == 0 {
@@ -311,7 +311,7 @@ impl Effects<'_> {
     }
 }
 
-/// The length of an outage. Rounding must not make one that degrades the run look like one that passes.
+/// Formats the length of an outage. Rounding must not make one that degrades the run look like one that passes.
 fn outage(length: Span) -> String {
     let is_just_above = length > LONGEST_PASSING_OUTAGE && about(length) == about(LONGEST_PASSING_OUTAGE);
     if is_just_above { length.to_string() } else { about(length) }
@@ -337,7 +337,7 @@ fn mirror(MirrorVerdict { name, figures, .. }: &MirrorVerdict) -> Option<Effect>
     Some(Effect { id: "mirror-lag", status: Status::Pass, text })
 }
 
-/// `a`, `a and b`, `a, b and c`, or `4 things`.
+/// Formats a list as `a`, `a and b`, `a, b and c`, or a count such as `4 sites`.
 pub(crate) fn names(mut names: Vec<String>, noun: &str) -> String {
     if names.len() > MOST_NAMES {
         return many(names.len() as u64, noun);

@@ -8,36 +8,36 @@ use replay::story::phases::{Phase, PhaseSummary};
 use replay::story::{about, many};
 use replay::verdict::judge::Judgement;
 
-/// How much of the usual latency comes on top, in percent.
+/// Increase over the usual median latency that counts as a slowdown, in percent.
 const SLOWER: u64 = 50;
-/// One record in so many has to meet with a fault before it counts.
+/// A phase is considered only if at least one in this many records was sent during it.
 const FEW: u64 = 50;
-/// Nobody minds a latency below this.
+/// Latency below which no slowdown is reported.
 const PROMPT: Span = Span::from_ms(50);
-/// Until the cluster is whole again.
+/// Recovery time above which it is reported as slow.
 const LONG: Span = Span::from_secs(120);
-/// Changes of a partition's leader on average.
+/// Average leader changes per partition that count as churn.
 const RESTLESS: u64 = 3;
-/// How many more partitions the busiest broker leads than before, in percent.
+/// Increase in the partitions led by the busiest broker that counts as imbalance, in percent.
 const BUSIER: u64 = 50;
 
-/// How soon somebody should look.
+/// Severity of a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Weight {
-    /// Clients were hurt.
+    /// Clients were affected.
     High,
-    /// It took longer than it should.
+    /// Something took longer than it should.
     Medium,
 }
 
-/// Something to look into.
+/// A secondary finding that is worth investigating.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
-    /// How soon.
+    /// Severity.
     pub weight: Weight,
-    /// Its class, such as `slowdown`.
+    /// Category, such as `slowdown`.
     pub class: &'static str,
-    /// What was measured, and what decides it.
+    /// The measurement, and the settings that govern it.
     pub text: String,
 }
 
@@ -48,7 +48,7 @@ impl fmt::Display for Finding {
     }
 }
 
-/// The findings of a run, the worst first.
+/// Returns the findings of a run, worst first.
 pub fn findings(summary: &Summary, judgement: &Judgement, in_quorum: bool) -> Vec<Finding> {
     let mut all = Vec::new();
     let mut found = |weight, class, text| all.push(Finding { weight, class, text });
@@ -57,7 +57,7 @@ pub fn findings(summary: &Summary, judgement: &Judgement, in_quorum: bool) -> Ve
         for (then, when) in [(Phase::During, "under faults"), (Phase::After, "after the last fault")] {
             let Some(then) = phase(then).filter(|then| then.sent * FEW >= summary.counts.sent) else { continue };
             let [now, usual] = [then, before].map(|one| one.latency_p50_ns);
-            // Where some leaders are near and others far, the median jumps between the two though nothing is slower.
+            // With both near and far leaders, the median can jump between the two although nothing is slower.
             if now > PROMPT.max(before.latency_p99_ns) && now.as_ns() / (100 + SLOWER) > usual.as_ns() / 100 {
                 let text = format!("half of the writes took {} or more {when}, {} before", about(now), about(usual));
                 found(Weight::High, "slowdown", text);
@@ -78,11 +78,12 @@ pub fn findings(summary: &Summary, judgement: &Judgement, in_quorum: bool) -> Ve
         found(Weight::Medium, "slow recovery", text);
     }
     let Balance { partitions, most_led_before: before, most_led_after: after } = summary.balance;
-    // One partition more is the least that a lost leader can cost.
+    // Losing a leader always adds at least one partition to another broker.
     if after > before + 1 && after * 100 > before * (100 + BUSIER) {
         let text = format!(
-            "one broker leads {after} of {partitions} partitions in the end, none more than {before} before; \
-             `auto.leader.rebalance.enable` and `leader.imbalance.check.interval.seconds` decide when leaders move back"
+            "one broker leads {after} of {partitions} partitions at the end, up from at most {before}; \
+             `auto.leader.rebalance.enable` and `leader.imbalance.check.interval.seconds` control when leaders \
+             move back"
         );
         found(Weight::Medium, "imbalance", text);
     }

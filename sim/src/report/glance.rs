@@ -6,7 +6,7 @@ use replay::story::{about, many};
 
 use crate::run::Finished;
 
-/// The longest waits, the lost records and the recovery of a run, a sentence each.
+/// Describes the longest waits, the lost records and the recovery of a run, one sentence each.
 pub fn of_run(finished: &Finished, summary: &Summary, _each: &[Summary], names: &Names) -> Vec<String> {
     let partition = summary
         .longest_gap_partition

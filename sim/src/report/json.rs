@@ -1,4 +1,4 @@
-//! JSON Lines, as `docs/json-lines.md` describes them.
+//! JSON Lines output, described in `docs/json-lines.md`.
 
 use std::io::{self, Write};
 
@@ -25,7 +25,7 @@ use replay::verdict::recovery::Recovery;
 /// Version of the line format.
 const FORMAT: u32 = 1;
 
-/// Writes lines; the first error is kept, and nothing is written after it.
+/// A JSON Lines writer. It keeps the first error and writes nothing after it.
 pub struct JsonLines<W> {
     out: W,
     names: Names,
@@ -40,12 +40,12 @@ struct Typed<'a, T> {
 }
 
 impl<W: Write> JsonLines<W> {
-    /// A writer of lines.
+    /// Creates a writer.
     pub fn new(out: W) -> Self {
         Self { out, names: Names::default(), error: None }
     }
 
-    /// The `run` line. `warnings` are those of the cluster's settings.
+    /// Writes the `run` line. `warnings` are about the cluster's settings.
     pub fn run(
         &mut self,
         scenario: &Scenario,
@@ -88,7 +88,7 @@ impl<W: Write> JsonLines<W> {
         }));
     }
 
-    /// What one of several clusters came to: its figures, and the laws that were broken in it.
+    /// Writes the `cluster` line for one of several clusters: its metrics and violated invariants.
     pub fn cluster(&mut self, name: &str, figures: &Summary, judgement: &Judgement) {
         let mut line = figures_line(figures, judgement);
         line["type"] = json!("cluster");
@@ -97,12 +97,12 @@ impl<W: Write> JsonLines<W> {
         self.line(&line);
     }
 
-    /// What became of a mirror.
+    /// Writes the `mirror` line for one replication flow.
     pub fn mirror(&mut self, mirror: &MirrorVerdict) {
         self.line(&mirrors::json(mirror));
     }
 
-    /// All lines after the observations: timeline, impact, summary, and those of [`Self::end`].
+    /// Writes all lines after the observations: timeline, impact, summary, and those of [`Self::end`].
     pub fn report(&mut self, finished: &Finished, report: &Report, replay: Option<&str>, exit: u8) {
         let impact = &report.answer.impact;
         report.timeline.iter().for_each(|line| self.typed("timeline", line));
@@ -120,7 +120,7 @@ impl<W: Write> JsonLines<W> {
         self.end(finished, &impact.summary, replay, exit);
     }
 
-    /// The lines of invariants, expectations and figures, and the last line.
+    /// Writes the lines for invariants, expectations and metrics, and the final `end` line.
     pub fn end(&mut self, finished: &Finished, figures: &Summary, replay: Option<&str>, exit: u8) {
         for report in &finished.judgement.reports {
             self.law(report);
@@ -147,10 +147,10 @@ impl<W: Write> JsonLines<W> {
         }));
     }
 
-    /// What was written, or why not.
+    /// Flushes the output.
     ///
     /// # Errors
-    /// The first error of the writer.
+    /// Returns the first write error.
     pub fn finish(mut self) -> io::Result<()> {
         match self.error.take() {
             Some(error) => Err(error),
@@ -178,7 +178,7 @@ impl<W: Write> JsonLines<W> {
         if let Some(violation) = violation {
             line["at"] = json!(violation.at);
             line["process"] = json!(violation.process);
-            // Nobody is to blame for what does not come back.
+            // A liveness violation is not attributed to a process.
             line["who"] = json!(report.longest_wait.is_none().then(|| self.names.process(violation.process)));
             line["what"] = json!(violation.what);
             line["state"] = json!(violation.state);
@@ -199,7 +199,7 @@ impl<W: Write> JsonLines<W> {
     }
 }
 
-/// The fields of the `summary` line.
+/// Returns the fields of the `summary` line.
 fn summary(answer: &Answer) -> serde_json::Value {
     let impact = &answer.impact;
     let mut line = json!(answer.metrics());

@@ -19,7 +19,7 @@ const FAMILIES: [(&str, &str); 9] = [
     ("L-", "recovery"),
 ];
 
-/// The invariants by family. Those that nothing exercised are counted at the end.
+/// Formats the invariants by family. Those that were not exercised are counted at the end.
 pub fn families(reports: &[LawReport]) -> String {
     let mut out = String::from("\nInvariants (--verbose lists them)\n");
     for (letter, name) in FAMILIES {
@@ -54,7 +54,7 @@ fn outcome(report: &LawReport) -> &'static str {
     }
 }
 
-/// Violations that the configuration allows: each reason with its invariants and their counts.
+/// Returns the violations that the configuration allows: each reason with its invariants and their counts.
 pub(super) fn allowed(reports: &[LawReport]) -> Vec<(&str, Vec<String>)> {
     let mut reasons: Vec<(&str, Vec<String>)> = Vec::new();
     for report in reports {
@@ -69,7 +69,7 @@ pub(super) fn allowed(reports: &[LawReport]) -> Vec<(&str, Vec<String>)> {
     reasons
 }
 
-/// The section on violations that the configuration allows; empty if there are none.
+/// Formats the section on violations that the configuration allows; empty if there are none.
 pub fn permitted(reports: &[LawReport]) -> String {
     let mut out = String::new();
     for (reason, violations) in allowed(reports) {
@@ -81,7 +81,7 @@ pub fn permitted(reports: &[LawReport]) -> String {
     out
 }
 
-/// Every invariant, with its number of checks.
+/// Formats every invariant with its outcome and number of checks.
 pub fn table(reports: &[LawReport]) -> String {
     let mut out = String::from("\nInvariants\n");
     for report in reports {

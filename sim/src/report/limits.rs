@@ -17,20 +17,20 @@ pub struct Limits {
     pub fail_on_degraded: bool,
     /// Longest write outage.
     pub max_outage: Option<Span>,
-    /// Most acknowledged records lost.
+    /// Maximum number of acknowledged records lost.
     pub max_lost: Option<u64>,
-    /// Least share of records acknowledged within 1 s, in parts per million.
+    /// Minimum share of records acknowledged within 1 s, in parts per million.
     pub min_availability_ppm: Option<u64>,
 }
 
 impl Limits {
-    /// Whether there is any limit.
+    /// Returns whether any limit is set.
     pub fn is_any(&self) -> bool {
         *self != Self::default()
     }
 
-    /// The numeric limits that a run exceeds, each with its flag and a description. A limit on writes is not met by a run
-    /// that wrote nothing.
+    /// Returns the numeric limits that a run exceeds, each with its flag and a description. A run that wrote nothing
+    /// does not meet a limit on writes.
     pub fn exceeded(&self, metrics: &Metrics) -> Vec<(&'static str, String)> {
         let mut exceeded = Vec::new();
         let mut add = |flag, limit: String, measured: Option<String>| {
@@ -60,7 +60,7 @@ impl Limits {
         exceeded
     }
 
-    /// The first reason for which a run fails the gate: the flag and a description.
+    /// Returns the first reason why a run fails the gate: the flag and a description.
     pub fn first_failure(&self, metrics: &Metrics) -> Option<(&'static str, String)> {
         let is_degraded = self.fail_on_degraded && metrics.status == Status::Degraded;
         let degraded = || is_degraded.then(|| (FAIL_ON_DEGRADED, metrics.headline.clone()));

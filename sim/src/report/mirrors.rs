@@ -1,4 +1,4 @@
-//! How far mirrors were behind, second by second.
+//! The report section on MirrorMaker replication lag.
 
 use std::fmt::Write as _;
 
@@ -10,11 +10,11 @@ use serde_json::{Value, json};
 
 use super::text::moment;
 
-/// Columns of the chart: with what stands before it, a line of a terminal.
+/// Width of the chart, chosen so that it fits a terminal line with its indent.
 const COLUMNS: usize = 60;
 const LEVELS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
-/// The section of the report.
+/// Formats the section for all mirrors.
 pub fn text(mirrors: &[MirrorVerdict], start: Instant) -> String {
     let mut out = String::new();
     for MirrorVerdict { name, figures, .. } in mirrors {
@@ -30,13 +30,18 @@ pub fn text(mirrors: &[MirrorVerdict], start: Instant) -> String {
     out
 }
 
-/// Silences that are worth a line: a fetch may wait for half a second, and a heartbeat for the next.
+/// Shortest heartbeat gap that is reported. Short gaps are normal: a fetch may wait half a second, and a heartbeat for
+/// the next fetch.
 const SILENCE: Span = Span::from_secs(5);
 
 fn heartbeats(out: &mut String, heartbeats: &Heartbeats, start: Instant) {
     if let Some((since, silence)) = heartbeats.silence.filter(|(_, silence)| *silence >= SILENCE) {
-        let _ =
-            writeln!(out, "  heartbeats       none came for {}, from {} s on", about(silence), moment(since, start));
+        let _ = writeln!(
+            out,
+            "  heartbeats       none arrived for {}, starting at {} s",
+            about(silence),
+            moment(since, start)
+        );
     }
 }
 
@@ -46,7 +51,7 @@ fn lag(out: &mut String, figures: &MirrorFigures, start: Instant) {
     let median = median(&figures.lag);
     let _ = writeln!(
         out,
-        "  lag              {} in the median, at most {} (at {} s); the oldest waited {}",
+        "  lag              median {}, maximum {} (at {} s); the oldest waited {}",
         many(median, "record"),
         many(most.records, "record"),
         moment(*at, start),
@@ -63,7 +68,7 @@ fn median(lag: &[(Instant, Lag)]) -> u64 {
     records.get(records.len() / 2).copied().unwrap_or(0)
 }
 
-/// The whole run as a line, each column the worst of its time; blank where nothing was missing.
+/// Draws the whole run as a sparkline. Each column is the maximum of its interval, and blank if there was no lag.
 fn chart(lag: &[(Instant, Lag)], most: u64) -> String {
     let level = |records: u64| match records {
         0 => ' ',
@@ -73,7 +78,7 @@ fn chart(lag: &[(Instant, Lag)], most: u64) -> String {
     lag.chunks(lag.len().div_ceil(COLUMNS).max(1)).map(|part| level(worst(part))).collect()
 }
 
-/// The line for programs. `lag` has a triple for each second: when, how many records, how old the oldest.
+/// Returns the JSON line. `lag` has a triple for each second: time, number of records, and age of the oldest.
 pub fn json(mirror: &MirrorVerdict) -> Value {
     let MirrorVerdict { name, reports, figures } = mirror;
     let broken = reports.iter().filter(|report| matches!(report.outcome, models::laws::Outcome::Broken(_)));

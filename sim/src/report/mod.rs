@@ -1,5 +1,5 @@
-//! Reports of a run. [`answer`] holds the verdict, effects and causes as data, and [`outcome`] collects it with the timeline.
-//! [`verdict`], [`text`], [`numbers`] and [`laws`] render it for people, and [`json`] for programs.
+//! Reports of a run. [`answer`] holds the verdict, effects and causes as data, and [`outcome`] collects it with the
+//! timeline. [`verdict`], [`text`], [`numbers`] and [`laws`] render it as text, and [`json`] as JSON Lines.
 
 pub mod answer;
 pub mod board;

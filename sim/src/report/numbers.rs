@@ -18,12 +18,12 @@ const FOUR_NINES: Span = Span::from_ms(3_153_600);
 /// Number of the slowest liveness invariants that are listed.
 const SLOWEST: usize = 3;
 
-/// The metrics that need no [`Impact`]. `of` names the cluster, if there are several: ` of east`.
+/// Formats the metrics that need no [`Impact`]. If there are several clusters, `of` names one: ` of east`.
 pub fn figures(of: &str, summary: &Summary, judgement: &Judgement) -> String {
     metrics(of, summary, judgement, None)
 }
 
-/// The metrics of one cluster. `impact` is that of the whole run, with the cluster's index.
+/// Formats the metrics of one cluster. `impact` is that of the whole run, with the cluster's index.
 pub(super) fn metrics(of: &str, summary: &Summary, judgement: &Judgement, impact: Option<(&Impact, usize)>) -> String {
     let counts = &summary.counts;
     let until = if judgement.ended_early { " to where the run stopped" } else { "" };
@@ -34,7 +34,7 @@ pub(super) fn metrics(of: &str, summary: &Summary, judgement: &Judgement, impact
         }
     };
     let service = &judgement.service;
-    // The figures of the whole run stand under a cluster only if it is the only one.
+    // Metrics of the whole run are listed under a cluster only if it is the only one.
     let whole = impact.map(|(impact, _)| impact).filter(|impact| impact.clusters.is_empty());
     if counts.sent > 0 {
         row("writes", writes(summary, impact.map_or(Span::ZERO, |(impact, _)| impact.longest_without_producer())));
@@ -107,7 +107,7 @@ fn latency(summary: &Summary) -> String {
     format!("median {half}, 99th percentile {most}, 99.9th {nearly_all}, slowest {slowest}")
 }
 
-/// Availability and median latency before, during and after the faults.
+/// Formats availability and median latency before, during and after the faults.
 fn phases(phases: &[PhaseSummary]) -> String {
     let one = |one: &PhaseSummary| {
         let when = match one.phase {
@@ -125,12 +125,12 @@ fn phases(phases: &[PhaseSummary]) -> String {
     format!("acknowledged within 1 s: {}", phases.iter().map(one).collect::<Vec<_>>().join("; "))
 }
 
-/// Parts per million as a percentage, rounded down.
+/// Formats parts per million as a percentage, rounded down.
 pub fn percent(ppm: u64) -> String {
     format!("{}.{:02} %", ppm / 10_000, ppm / 100 % 100)
 }
 
-/// The longest time in which no partition acknowledged anything to any producer.
+/// Describes the longest time in which no partition acknowledged a write from any producer.
 fn total_outage(summary: &Summary) -> String {
     match summary.longest_outage {
         outage if outage < STALL => String::new(),
@@ -179,7 +179,7 @@ fn replication(health: &Replication, service: &ServiceLevels) -> String {
     parts.into_iter().flatten().collect::<Vec<_>>().join("; ")
 }
 
-/// What took longest to be well again.
+/// Lists the liveness invariants that took longest to be restored.
 fn recovery(recovery: &Recovery) -> String {
     let mut out = String::new();
     for (index, (law, took)) in recovery.back.iter().take(SLOWEST).enumerate() {

@@ -27,18 +27,18 @@ pub struct Reporter {
 pub struct Report {
     /// Verdict, impact and causes.
     pub answer: Answer,
-    /// Events in the order of time.
+    /// Events in chronological order.
     pub timeline: Vec<Line>,
 }
 
 impl Reporter {
-    /// A reporter for a run of `scenario`, before its first observation.
+    /// Creates a reporter for a run of `scenario`.
     pub fn new(scenario: &Scenario) -> Self {
         let story = Story::starting_at(&scenario.deployment(), Instant::ZERO + scenario.phases.warm_up);
         Self { scenario: scenario.clone(), story, recorder: Recorder::new(scenario) }
     }
 
-    /// The report of the finished run.
+    /// Returns the report of the finished run.
     pub fn finish(self, finished: &Finished) -> Report {
         let answer = Answer::new(&self.scenario, finished, self.recorder);
         let (ended, deployment) = (finished.outcome.ended, self.scenario.deployment());
@@ -54,7 +54,7 @@ impl Observer for Reporter {
 }
 
 impl Report {
-    /// Timeline, metrics and invariants. `verbose` lists every invariant and expectation.
+    /// Formats the timeline, metrics and invariants. `verbose` lists every invariant and expectation.
     pub fn details(&self, finished: &Finished, verbose: bool) -> String {
         let (mut out, impact) = (text::timeline(&self.timeline, finished.start), &self.answer.impact);
         if impact.clusters.is_empty() {

@@ -1,4 +1,4 @@
-//! What came of a run in the six parts of a report: scenario, steps, expected, observed, cause, remedy.
+//! The result of a run as a six-part test report: scenario, steps, expected, observed, cause, remedy.
 
 use std::fmt::Write as _;
 
@@ -15,15 +15,15 @@ use super::{verdict, violations};
 use crate::plan::Plan;
 use crate::run::Finished;
 
-/// So long after its end a fault is still named as what may have led to something.
+/// Time after its end during which a fault is still named as a possible cause.
 const AFTERMATH: Span = Span::from_secs(120);
 
-/// The parts, with the lines of each.
+/// The six parts, each with its lines.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Parts([(&'static str, Vec<String>); 6]);
 
 impl Parts {
-    /// The parts of a finished run. `warnings` are those of the cluster's settings.
+    /// Builds the parts for a finished run. `warnings` are about the cluster's settings.
     pub fn of(plan: &Plan, finished: &Finished, answer: &Answer, warnings: &[String]) -> Self {
         let effects = answer.effects[1..].iter().map(|effect| effect.text.clone());
         let not_simulated = answer.not_simulated.iter().map(|gap| format!("not simulated: {gap}"));
@@ -31,7 +31,7 @@ impl Parts {
         Self::assemble(plan, finished, observed, &answer.causes, warnings, answer.status == Status::Pass)
     }
 
-    /// The same without a measured impact: `sentences` describe it instead.
+    /// Like [`Self::of`], with `sentences` in place of a measured impact.
     #[doc(hidden)]
     pub fn new(plan: &Plan, finished: &Finished, sentences: &[String], warnings: &[String]) -> Self {
         let failures = violations::effects(finished).into_iter().map(|effect| effect.text);
@@ -68,7 +68,7 @@ impl Parts {
         ])
     }
 
-    /// For people.
+    /// Formats the parts as text.
     pub fn text(&self) -> String {
         let mut out = String::new();
         for (part, lines) in &self.0 {
@@ -79,7 +79,7 @@ impl Parts {
         out
     }
 
-    /// For programs: a list of texts under the name of each part.
+    /// Returns the parts as a JSON object with a list of strings for each.
     pub fn json(&self) -> Value {
         self.0.iter().map(|(part, lines)| ((*part).to_owned(), json!(lines))).collect()
     }
@@ -109,7 +109,7 @@ fn cause(scenario: &Scenario, schedule: &Schedule, finished: &Finished, causes: 
         let why = match when {
             Some(when) => when,
             None if !met.known => "nothing happened that it could measure".to_owned(),
-            None => "it adds up over the run".to_owned(),
+            None => "it is a total over the whole run".to_owned(),
         };
         lines.push(format!("{}: {why}", met.name));
     }
@@ -121,7 +121,7 @@ fn cause(scenario: &Scenario, schedule: &Schedule, finished: &Finished, causes: 
     lines
 }
 
-/// What was wrong at a moment, or had been shortly before.
+/// Describes the faults that were active at `at`, or else one that had ended shortly before.
 fn before(at: Instant, scenario: &Scenario, schedule: &Schedule, start: Instant) -> String {
     let begun = |timed: &&Timed| start + timed.at <= at;
     let end = |timed: &Timed| start + timed.at + timed.duration;
@@ -136,7 +136,7 @@ fn before(at: Instant, scenario: &Scenario, schedule: &Schedule, start: Instant)
     let last = schedule.faults.iter().filter(begun).max_by_key(|timed| end(timed));
     match last.filter(|timed| at - end(timed) <= AFTERMATH) {
         Some(timed) => format!("{} had ended {} before", timed.text(scenario), about(at - end(timed))),
-        None => "no fault was in force, nor had one been shortly before".to_owned(),
+        None => "no fault was active then or shortly before".to_owned(),
     }
 }
 

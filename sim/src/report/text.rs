@@ -1,4 +1,4 @@
-//! Every line of a run that a person reads.
+//! The text report of a run: header, timeline and next steps.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -20,13 +20,13 @@ use scenarios::{Scenario, Seeds};
 use crate::report::command::command;
 use crate::run::Finished;
 
-/// More lines than this are cut in the middle: the beginning and the end of a story are what one reads first.
+/// Maximum length of the timeline. Longer ones are cut in the middle, since the start and the end matter most.
 const MOST_LINES: usize = 400;
 
-/// More defects than this are counted, not named.
+/// Maximum number of known bugs to name; the rest are counted.
 const MOST_DEFECTS: usize = 3;
 
-/// What was run, and what the seed decided before the first step.
+/// Formats the scenario, its clusters and the fault schedule.
 pub fn header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> String {
     let mut out = String::new();
     let _ = writeln!(out, "scenario   {} (seed {seeds})", scenario.name);
@@ -62,7 +62,7 @@ pub fn header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> String 
     out
 }
 
-/// A fault of the schedule: `f0 at +10.000 for 40.000 s: cut london <-> frankfurt`.
+/// Formats a fault of the schedule: `f0 at +10.000 for 40.000 s: cut london <-> frankfurt`.
 pub fn fault(timed: &Timed, scenario: &Scenario) -> String {
     let at = moment(Instant::ZERO + timed.at, Instant::ZERO);
     let lasts = match timed.duration {
@@ -73,7 +73,7 @@ pub fn fault(timed: &Timed, scenario: &Scenario) -> String {
     format!("{} at {at}{lasts}: {}", timed.id, timed.text(scenario))
 }
 
-/// What is between the sites; once where it is the same both ways.
+/// Formats the links between sites. A symmetric link is listed once.
 fn links(topology: &Topology) -> String {
     let mut out = String::new();
     let name = |site| topology.site_name(site);
@@ -88,7 +88,7 @@ fn links(topology: &Topology) -> String {
     out
 }
 
-/// Who a cluster consists of, with the releases.
+/// Describes a cluster's servers and their versions.
 pub fn members(cluster: &Cluster) -> String {
     let kafka = match cluster.kafka.brokers.len() {
         0 => "no Kafka".to_owned(),
@@ -108,7 +108,7 @@ pub fn members(cluster: &Cluster) -> String {
     format!("{kafka}, {metadata}")
 }
 
-/// A cluster with its clients, and in what it differs from a repaired one. `sites` ends the first line.
+/// Formats a cluster with its workload and enabled known bugs. `sites` ends the first line.
 fn cluster(scenario: &Scenario, sites: &str) -> String {
     let mut out = String::new();
     let cluster = &scenario.cluster;
@@ -169,7 +169,7 @@ fn workload(scenario: &Scenario) -> String {
     out
 }
 
-/// The story, with what repeats told once. Of the start-up only who came to lead.
+/// Formats the timeline, with repeated events merged. Of the warm-up, only the elected leaders are shown.
 pub fn timeline(lines: &[Line], start: Instant) -> String {
     let mut out = String::from("\nTimeline (in seconds from the end of the warm-up)\n");
     let (starting, story) = lines.split_at(lines.partition_point(|line| line.at < start));
@@ -190,7 +190,7 @@ pub fn timeline(lines: &[Line], start: Instant) -> String {
     out
 }
 
-/// The last ZooKeeper leader and controller of the warm-up, in each cluster.
+/// Returns the last ZooKeeper leader and controller of the warm-up, in each cluster.
 fn in_office(starting: &[Line]) -> Vec<&Line> {
     let mut newest = BTreeMap::new();
     for line in starting {
@@ -233,14 +233,14 @@ fn write_line(out: &mut String, line: &Line, start: Instant) {
     let _ = writeln!(out, "  {:>10}  {:<10} {}{lasted}", moment(line.at, start), line.topic, line.text);
 }
 
-/// A moment relative to the end of the start-up.
+/// Formats a time in seconds from the end of the warm-up.
 pub fn moment(at: Instant, start: Instant) -> String {
     let (sign, span) = if at >= start { ('+', at - start) } else { ('-', start - at) };
     format!("{sign}{}.{:03}", span.as_ns() / 1_000_000_000, span.as_ms() % 1_000)
 }
 
-/// The last lines: the fingerprint, and what to type next. `again` is the command that gives the same run, `page` that which draws it,
-/// `replay` the file of one that failed.
+/// Formats the last lines: the fingerprint and the commands to run next. `again` repeats the run, `page` writes its
+/// HTML report, and `replay` is the replay file of a failed run.
 pub fn next(finished: &Finished, again: &str, page: &str, replay: Option<&str>) -> String {
     let mut out = String::new();
     let Outcome { fingerprint, events, ended, .. } = &finished.outcome;
@@ -249,21 +249,21 @@ pub fn next(finished: &Finished, again: &str, page: &str, replay: Option<&str>) 
     out.push_str("\nWhat next\n");
     let mut row = |what: &str, command: &str| out.push_str(&next_step(what, command));
     if finished.judgement.is_clean() {
-        row("look at it", page);
+        row("HTML report", page);
         return out;
     }
     if let Some(file) = replay {
-        row("look at it", &command(["report", file]));
+        row("HTML report", &command(["report", file]));
         row("trace the cause", &command(["explain", file]));
-        row("make it small", &command(["shrink", file]));
+        row("shrink it", &command(["shrink", file]));
         row("step through it", &command(["replay", file, "--step"]));
-        row("how likely", &command(["odds", file]));
+        row("probability", &command(["odds", file]));
     }
     row("run it again", again);
     out
 }
 
-/// A row of the section on what to type next.
+/// Formats one row of the "What next" section.
 pub fn next_step(what: &str, command: &str) -> String {
     format!("  {what:<16} {command}\n")
 }

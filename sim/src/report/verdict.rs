@@ -12,19 +12,19 @@ use super::answer::{Answer, Status};
 use super::violations;
 use crate::run::Finished;
 
-/// More invariants than this are counted, not named.
+/// Maximum number of invariants to name.
 const MOST_NAMED: usize = 4;
-/// More causes than this are left to `--verbose`.
+/// Maximum number of causes to print without `--verbose`.
 const MOST_CAUSES: usize = 5;
 /// Width of the labels.
 const LABEL: usize = 10;
 
-/// The first line: the status and the worst effect.
+/// Formats the first line: the status and the worst effect.
 pub fn headline(answer: &Answer) -> String {
     format!("{}  {}", answer.status, answer.headline())
 }
 
-/// The verdict with its effects, causes and checks. `verbose` adds the minor causes.
+/// Formats the verdict with its effects, causes and checks. `verbose` adds the minor causes.
 pub fn text(answer: &Answer, judgement: &Judgement, verbose: bool) -> String {
     let mut out = headline(answer) + "\n";
     let violated = violations::in_order(judgement);
@@ -48,7 +48,7 @@ pub fn text(answer: &Answer, judgement: &Judgement, verbose: bool) -> String {
     out
 }
 
-/// The rows with the causes and their usual remedies.
+/// Formats the causes and their usual remedies.
 pub fn causes(answer: &Answer, verbose: bool) -> String {
     let mut out = String::new();
     let all = answer.causes.iter().chain(&answer.minor_causes);
@@ -64,7 +64,7 @@ pub fn causes(answer: &Answer, verbose: bool) -> String {
     out
 }
 
-/// Lines under one label.
+/// Appends lines under one label.
 pub(crate) fn rows(out: &mut String, label: &str, lines: impl IntoIterator<Item = String>) {
     for (index, line) in lines.into_iter().enumerate() {
         let label = if index == 0 { label } else { "" };
@@ -95,14 +95,15 @@ fn named<'a>(reports: impl ExactSizeIterator<Item = &'a LawReport>) -> String {
     reports.take(MOST_NAMED).map(|report| report.name).collect::<Vec<_>>().join(", ") + more
 }
 
-/// The violations of a run, followed by `sentences`. It has no status, since that needs the impact: prefer [`text`].
+/// Formats the violations of a run, followed by `sentences`. It omits the status, which needs the impact; prefer
+/// [`text`].
 #[doc(hidden)]
 pub fn verdict(finished: &Finished, sentences: &[String]) -> String {
     let failures = violations::effects(finished).into_iter().map(|effect| format!("{}\n", effect.text));
     failures.chain(sentences.iter().map(|sentence| format!("  {sentence}\n"))).collect()
 }
 
-/// The outcome of an expectation, in a word.
+/// Returns the outcome of an expectation as a label.
 pub(super) fn word(met: &Met) -> &'static str {
     match (met.met, met.known, met.severity) {
         (true, ..) => "met",
@@ -112,7 +113,7 @@ pub(super) fn word(met: &Met) -> &'static str {
     }
 }
 
-/// The table of the scenario's expectations.
+/// Formats the table of the scenario's expectations.
 pub fn expectations(judgement: &Judgement) -> String {
     if judgement.expectations.is_empty() {
         return String::new();

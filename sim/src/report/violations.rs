@@ -13,10 +13,11 @@ use super::laws::allowed;
 use super::text::moment;
 use crate::run::Finished;
 
-/// More candidate bugs than this are counted, not named.
+/// Maximum number of candidate bugs to name; the rest are counted.
 const MOST_DEFECTS: usize = 3;
 
-/// The violations of a run, the earliest first. Of those at one moment, the first in the catalogue is the plainest.
+/// Returns the violations of a run, earliest first. Simultaneous ones keep catalogue order, which lists the simplest
+/// first.
 pub(crate) fn in_order(judgement: &Judgement) -> Vec<(&LawReport, &Violation)> {
     let violated = judgement.reports.iter().filter_map(|report| match &report.outcome {
         Outcome::Broken(violation) => Some((report, violation)),
@@ -27,7 +28,7 @@ pub(crate) fn in_order(judgement: &Judgement) -> Vec<(&LawReport, &Violation)> {
     violated
 }
 
-/// `R-ACK-RULE violated at +7.006 s: ...`, with the time counted from `start`, the end of the warm-up.
+/// Formats `R-ACK-RULE violated at +7.006 s: ...`, with the time counted from `start`, the end of the warm-up.
 pub fn violated(invariant: &str, at: Instant, start: Instant, what: &str) -> String {
     match models::laws::Law::named(invariant) {
         Some(law) => format!("{} violated at {} s: {what}", law.label(), moment(at, start)),
@@ -37,7 +38,7 @@ pub fn violated(invariant: &str, at: Instant, start: Instant, what: &str) -> Str
     }
 }
 
-/// The first violation, and every expectation that was not met.
+/// Returns the first violation and every unmet expectation as effects.
 pub(super) fn effects(finished: &Finished) -> Vec<Effect> {
     let judgement = &finished.judgement;
     let invariant = in_order(judgement).first().map(|(report, first)| Effect {
@@ -57,7 +58,7 @@ pub(super) fn effects(finished: &Finished) -> Vec<Effect> {
     invariant.into_iter().chain(judgement.expectations.iter().filter(|met| !met.met).map(expectation)).collect()
 }
 
-/// Causes of the first violation and of a missing recovery.
+/// Returns the causes of the first violation and of a failure to recover.
 pub(super) fn causes(scenario: &Scenario, finished: &Finished) -> Vec<Cause> {
     let judgement = &finished.judgement;
     let first = in_order(judgement).first().map(|(report, violation)| (report.name, violation.at));
@@ -84,13 +85,14 @@ pub(super) fn causes(scenario: &Scenario, finished: &Finished) -> Vec<Cause> {
     causes
 }
 
-/// The bugs among `defects` that are known to violate an invariant.
+/// Returns the bugs among `defects` that are known to violate an invariant.
 pub fn suspects(invariant: &str, defects: Defects) -> Vec<Defect> {
     let id = models::laws::Law::named(invariant).map_or(invariant, |law| law.name());
     defects.iter().filter(|defect| defect.facts().laws.contains(&id)).collect()
 }
 
-/// The cause that names the bugs among `defects` that are known to violate an invariant; `None` if there is none.
+/// Returns a cause that names the bugs among `defects` that are known to violate an invariant; `None` if there are
+/// none.
 pub fn known_defect(invariant: &str, at: Instant, defects: Defects) -> Option<Cause> {
     let suspects = suspects(invariant, defects);
     let named = |defect: &Defect| format!("{} ({})", defect.word(), defect.ticket());
@@ -108,7 +110,7 @@ pub fn known_defect(invariant: &str, at: Instant, defects: Defects) -> Option<Ca
     Some(Cause::new(CauseId::KnownDefect, Symptom::Violation, at, text).with_fix(fixes.join(" ")))
 }
 
-/// The versions that fix a bug, as a sentence.
+/// Returns a sentence that names the versions that fix a bug.
 pub fn fix(defect: Defect) -> String {
     match defect.facts().fixed_in {
         "never" => format!("No release fixes {} yet.", defect.word()),

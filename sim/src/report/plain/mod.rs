@@ -1,4 +1,5 @@
-//! Messages, timers and observations as an engineer reads them: `Produce request #63 acks=Leader`, not the names of our types.
+//! Formats messages, timers and observations for reading, such as `Produce request #63 acks=Leader`, without internal
+//! type names.
 
 mod tree;
 
@@ -9,7 +10,7 @@ use models::time::Span;
 
 use self::tree::Tree;
 
-/// Names around one value that say nothing to whoever reads it.
+/// Single-value wrapper types whose names are omitted.
 const WRAPPERS: [&str; 15] = [
     "BrokerId",
     "ConnId",
@@ -28,17 +29,18 @@ const WRAPPERS: [&str; 15] = [
     "Zk",
 ];
 
-/// Names that end so belong to parts of a message; the field that holds them, or the request, says it already.
+/// Suffixes of types that are parts of a message. Their names are omitted, since the field or request already
+/// identifies them.
 const PARTS: [&str; 9] =
     ["Request", "Response", "Result", "Answer", "Query", "Partition", "Batch", "Item", "Leadership"];
 
-/// The value as a person would write it.
+/// Formats a value's `Debug` output in a compact, readable form.
 pub fn plain(value: &impl Debug) -> String {
     let text = format!("{value:?}");
     Tree::read(&text).map_or_else(|| text.clone(), |tree| sentence(&tree))
 }
 
-/// `IsrExpiration` with a blank between its words is `isr expiration`.
+/// Splits a camel-case name into lower-case words joined by `between`: `IsrExpiration` becomes `isr expiration`.
 pub fn spaced(name: &str, between: char) -> String {
     let mut out = String::with_capacity(name.len() + 4);
     for (at, c) in name.char_indices() {
@@ -50,7 +52,7 @@ pub fn spaced(name: &str, between: char) -> String {
     out
 }
 
-/// A whole message: its name, and what it carries.
+/// Formats a whole message: its name and its fields.
 fn sentence(tree: &Tree<'_>) -> String {
     match tree {
         Tree::Tuple(name, items) if items.len() == 1 && WRAPPERS.contains(name) => sentence(&items[0]),
@@ -62,7 +64,7 @@ fn sentence(tree: &Tree<'_>) -> String {
     }
 }
 
-/// A message of Kafka's protocol. An answer has the number of its request.
+/// Formats a Kafka protocol message. A response shows the correlation id of its request.
 fn frame(fields: &[(&str, Tree<'_>)]) -> String {
     let field = |wanted| fields.iter().find(|(name, _)| *name == wanted).map(|(_, value)| value);
     let number = field("correlation").map(value).unwrap_or_default();
@@ -75,7 +77,7 @@ fn frame(fields: &[(&str, Tree<'_>)]) -> String {
     }
 }
 
-/// The name of a message, and what it carries.
+/// Returns the name of a message and its formatted fields.
 fn named(tree: &Tree<'_>) -> (String, String) {
     match tree {
         Tree::Struct("TopicPartition", _) | Tree::Word(_) | Tree::List(_) | Tree::Map(_) => {
@@ -89,7 +91,7 @@ fn named(tree: &Tree<'_>) -> (String, String) {
     }
 }
 
-/// `field=value` of all that have one.
+/// Formats `field=value` for each field that is not `None`.
 fn fields_of(fields: &[(&str, Tree<'_>)]) -> String {
     let given = fields.iter().filter(|(_, tree)| *tree != Tree::Word("None"));
     given.map(|(name, tree)| format!("{name}={}", value(tree))).collect::<Vec<_>>().join(" ")
@@ -99,7 +101,7 @@ fn values(items: &[Tree<'_>]) -> String {
     items.iter().map(value).collect::<Vec<_>>().join(", ")
 }
 
-/// A value within another one.
+/// Formats a nested value.
 fn value(tree: &Tree<'_>) -> String {
     match tree {
         Tree::Word("None") => "none".to_owned(),
@@ -138,7 +140,7 @@ fn tuple(name: &str, items: &[Tree<'_>]) -> String {
     }
     match items {
         [one] if WRAPPERS.contains(&name) => value(one),
-        // What is said of a partition, or of a key.
+        // A value keyed by partition.
         [of @ Tree::Struct("TopicPartition", _), what] if name.is_empty() => format!("{}: {}", value(of), value(what)),
         _ => format!("{name}({})", values(items)),
     }
@@ -149,7 +151,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn types_go_and_what_was_said_stays() {
+    fn type_names_are_dropped_and_values_kept() {
         let cases = [
             (
                 "Kafka(Frame { correlation: 63, meant_for: Some(BrokerId(2)), body: Request(Produce(ProduceRequest { acks: Leader, \
@@ -169,7 +171,7 @@ mod tests {
             ),
         ];
         for (debug, expected) in cases {
-            assert_eq!(sentence(&Tree::read(debug).expect("it is of that shape")), expected);
+            assert_eq!(sentence(&Tree::read(debug).expect("valid Debug output")), expected);
         }
         assert_eq!(Tree::read("Half { of: "), None);
         assert_eq!(spaced("IsrExpiration", ' '), "isr expiration");

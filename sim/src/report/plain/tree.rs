@@ -1,22 +1,22 @@
-//! What `{:?}` of a derived `Debug` says, as a tree.
+//! Parses the output of a derived `Debug` implementation into a tree.
 
-/// A value.
+/// A parsed value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Tree<'a> {
-    /// A number, a text in its quotation marks, or a name without anything in it.
+    /// A number, a quoted string, or a bare name.
     Word(&'a str),
     /// `Name(a, b)`; a tuple has no name.
     Tuple(&'a str, Vec<Self>),
     /// `Name { field: a }`.
     Struct(&'a str, Vec<(&'a str, Self)>),
-    /// `[a, b]`, and a set.
+    /// `[a, b]`, or a set.
     List(Vec<Self>),
     /// `{a: b}`.
     Map(Vec<(Self, Self)>),
 }
 
 impl<'a> Tree<'a> {
-    /// Reads a text; `None` if it is of another shape.
+    /// Parses `text`; `None` if it is not derived `Debug` output.
     pub(super) fn read(text: &'a str) -> Option<Self> {
         let mut reader = Reader(text);
         let tree = reader.value()?;
@@ -24,7 +24,7 @@ impl<'a> Tree<'a> {
     }
 }
 
-/// What is left to read.
+/// The remaining input.
 struct Reader<'a>(&'a str);
 
 impl<'a> Reader<'a> {
@@ -54,7 +54,7 @@ impl<'a> Reader<'a> {
         (!name.is_empty()).then_some(Tree::Word(name))
     }
 
-    /// A set or a map, behind its opening brace.
+    /// Parses a set or a map, after its opening brace.
     fn set(&mut self) -> Option<Tree<'a>> {
         let entries = self.until("}", |reader| {
             let key = reader.value()?;
@@ -69,7 +69,7 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// Items with commas between them, up to and with `end`.
+    /// Parses comma-separated items up to and including `end`.
     fn until<T>(&mut self, end: &str, item: impl Fn(&mut Self) -> Option<T>) -> Option<Vec<T>> {
         let mut items = Vec::new();
         while !self.skip(end) {
@@ -94,7 +94,7 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// Where a quoted text ends, behind its closing quotation mark.
+/// Returns the offset just after the closing quote of a string.
 fn end_of_text(text: &str) -> usize {
     let mut escaped = false;
     for (at, c) in text.char_indices() {

@@ -78,7 +78,7 @@ fn of_invariant(law: Law, real: &[Measures], simulated: &[Measures]) -> Finding 
     let count = |runs: &[Measures]| split(runs.iter().filter(|run| run.violated.contains(&law)).count(), runs);
     let (real, simulated) = (count(real), count(simulated));
     let text = |[violated, passed]: [u64; 2]| format!("{violated} of {}", violated + passed);
-    Test::of_event(real, simulated).finding(format!("{} violated", law.name()), text(real), text(simulated))
+    Test::of_event(real, simulated).finding(format!("{} broken", law.name()), text(real), text(simulated))
 }
 
 fn of_metric(metric: Metric, real: &[Measures], simulated: &[Measures]) -> Option<Finding> {

@@ -44,19 +44,19 @@ pub(super) enum Metric {
 impl Metric {
     pub(super) fn name(self) -> String {
         match self {
-            Self::Recovery => "recovery after the last fault (s)".to_owned(),
-            Self::Back(law) => format!("{} restored after (s)", law.name()),
+            Self::Recovery => "recovered after the last fault (s)".to_owned(),
+            Self::Back(law) => format!("{} again (s)", law.name()),
             Self::NoController => "no active controller (s)".to_owned(),
             Self::SeveralControllers => "several active controllers (s)".to_owned(),
-            Self::ControllerElections => "controller elections".to_owned(),
-            Self::ZooKeeperElections => "ZooKeeper leader elections".to_owned(),
-            Self::LeaderChanges => "partition leader changes".to_owned(),
-            Self::IsrShrinks => "ISR shrinks".to_owned(),
-            Self::IsrExpansions => "ISR expansions".to_owned(),
-            Self::LongestOutage => "longest total write outage (s)".to_owned(),
-            Self::LongestGap => "longest write outage of a partition (s)".to_owned(),
-            Self::Unknown => "indeterminate writes".to_owned(),
-            Self::Refused => "rejected writes".to_owned(),
+            Self::ControllerElections => "controllers elected".to_owned(),
+            Self::ZooKeeperElections => "ZooKeeper leaders elected".to_owned(),
+            Self::LeaderChanges => "partitions given another leader".to_owned(),
+            Self::IsrShrinks => "ISRs shrunk".to_owned(),
+            Self::IsrExpansions => "ISRs expanded".to_owned(),
+            Self::LongestOutage => "nothing acknowledged for (s)".to_owned(),
+            Self::LongestGap => "the worst partition acknowledged nothing for (s)".to_owned(),
+            Self::Unknown => "records whose fate is unknown".to_owned(),
+            Self::Refused => "records refused".to_owned(),
         }
     }
 
