@@ -1,4 +1,4 @@
-//! Which hosts there are and which sites they stand in.
+//! Builds the topology: the hosts and the sites they are in.
 
 use models::id::HostId;
 use models::time::Span;
@@ -20,13 +20,14 @@ pub(super) struct Placed {
     pub(super) servers: Vec<HostId>,
 }
 
-/// One-way delay between sites, for want of anything better: London to Frankfurt.
+/// Default one-way latency between sites: London to Frankfurt.
 const WAN_DELAY: Span = Span::from_ms(15);
 /// Assumed one-way latency between availability zones of one cloud region.
 const ZONE_DELAY: Span = Span::from_ms(1);
 /// The site of brokers without a rack.
 const ONLY_SITE: &str = "site";
-/// Longest name of a site or host in bytes. It leaves room for prefixes and suffixes within the 253 of a scenario.
+/// Maximum length of a site or host name in bytes. It leaves room for prefixes and suffixes within a scenario's limit
+/// of 253.
 const MAX_NAME: usize = 200;
 
 pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, findings: &mut Findings) -> Placed {
@@ -65,7 +66,7 @@ pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, fin
     let mut by_name = by_name.into_iter().flatten();
     for (index, machine) in server_machines.iter().enumerate() {
         let named = by_name.next().flatten();
-        // An ensemble on one machine stands for one on several, as brokers there do.
+        // With a number of sites, an ensemble on one machine is spread over them, as its brokers are.
         let is_spread = matches!(answers.sites, Sites::Spread(_))
             && server_machines.len() > 1
             && server_machines.iter().all(|other| is_same(other, machine));
@@ -77,7 +78,7 @@ pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, fin
                     (Some(site), _) => find_or_add_site(site, &mut sites, &mut topology),
                     (None, Some(Named::Site(site))) => site,
                     (None, Some(Named::Tiebreaker(site))) => {
-                        findings.assume(place, format!("`{machine}` is in a site of its own, as its name says"));
+                        findings.assume(place, format!("`{machine}` is in a site of its own, judging by its name"));
                         find_or_add_site(&site, &mut sites, &mut topology)
                     }
                     (None, None) => {
@@ -116,7 +117,7 @@ fn has_site_as_rack(broker: &BrokerFile) -> bool {
     broker.source.site.as_ref().is_some_and(|site| rack(broker) == Some(&site.name))
 }
 
-/// Whether sites follow the deployment's scheduling. Racks that an operator wrote by hand take precedence.
+/// Whether sites follow the deployment's scheduling. Explicitly configured racks take precedence.
 fn is_scheduled(brokers: &[BrokerFile]) -> bool {
     brokers.iter().all(|broker| broker.source.site.is_some())
         && (brokers.iter().all(|broker| rack(broker) == rack(&brokers[0])) || brokers.iter().all(has_site_as_rack))
@@ -135,7 +136,7 @@ fn stated_site<'a>(
     }
     brokers.first().and_then(rack)?;
     voter.rack.as_deref().or_else(|| {
-        // The site is called after the rack of the brokers that are pinned there too.
+        // The site is named after the rack of the brokers that are pinned there too.
         let site = site.filter(|site| site.basis == Basis::Pinned)?;
         let neighbour = brokers.iter().find(|broker| broker.source.site.as_ref() == Some(site));
         neighbour.and_then(rack).or(Some(&site.name))
@@ -143,7 +144,8 @@ fn stated_site<'a>(
 }
 
 impl Sites {
-    /// The site of a machine, the `index`th of `of` of its kind; `before` machines of another kind were placed already.
+    /// Returns the site of a machine, number `index` of `of` of its kind. `before` machines of another kind are already
+    /// placed.
     fn name(
         self,
         machine: &str,
@@ -157,14 +159,15 @@ impl Sites {
             Self::Host => format!("site-{machine}"),
             Self::Spread(sites) => {
                 let sites = usize::from(sites).max(1);
-                // Too few of a kind for every site go on where the others ended, so that one broker and one server stand apart.
+                // With fewer machines than sites, continue after the previous kind, so that one broker and one
+                // ZooKeeper server end up in different sites.
                 let site = if of < sites { (before + index) % sites } else { index * sites / of };
                 format!("site-{}", site + 1)
             }
             Self::Subnet => match machine.parse::<core::net::Ipv4Addr>().map(|address| address.octets()) {
                 Ok([a, b, c, _]) => format!("net-{a}.{b}.{c}"),
                 Err(_) => {
-                    findings.error(place, format!("`{machine}` is no IPv4 address, so its subnet is not known"));
+                    findings.error(place, format!("`{machine}` is not an IPv4 address, so its subnet is unknown"));
                     ONLY_SITE.to_owned()
                 }
             },
@@ -213,7 +216,7 @@ fn report_renamed(racks: &[String], topology: &Topology, brokers: &[BrokerFile],
     }
 }
 
-/// Who loses power together is worth a line.
+/// Reports brokers that share a host, since they lose power together.
 fn tell_shared(brokers: &[BrokerFile], hosts: &[HostId], topology: &Topology, findings: &mut Findings) {
     for host in topology.host_ids() {
         let on: Vec<&BrokerFile> = brokers.iter().zip(hosts).filter(|(_, at)| **at == host).map(|(b, _)| b).collect();
@@ -225,7 +228,8 @@ fn tell_shared(brokers: &[BrokerFile], hosts: &[HostId], topology: &Topology, fi
     }
 }
 
-/// The site of that name. `named` has the names as the files write them, since two may look alike in the letters of scenarios.
+/// Returns the named site, adding it if necessary. `named` holds the names as written, since two may normalise to the
+/// same name.
 fn find_or_add_site(name: &str, named: &mut Vec<String>, topology: &mut Topology) -> SiteId {
     let known = named.iter().position(|known| known == name);
     let position = known.unwrap_or_else(|| {
@@ -240,7 +244,8 @@ fn host(machine: &str, topology: &Topology) -> Option<HostId> {
     topology.host_ids().find(|host| is_same(topology.host_name(*host), &word(machine)))
 }
 
-/// The host of a machine in a site. A machine whose processes stand in several sites has one in each; `parts` has those made so far.
+/// Returns the host of a machine in a site. A machine with processes in several sites gets one host in each. `parts`
+/// holds those created so far.
 fn host_in<'a>(site: SiteId, machine: &'a str, parts: &mut Vec<(&'a str, HostId)>, topology: &mut Topology) -> HostId {
     let is_it =
         |(name, host): &&(&str, HostId)| is_same(name, machine) && topology.hosts[usize::from(host.0)].site == site;
@@ -265,8 +270,8 @@ fn add_host(name: &str, site: SiteId, topology: &mut Topology) -> HostId {
     HostId((topology.hosts.len() - 1) as u16)
 }
 
-/// Returns the site of the `index`th of `of` voters, of which nothing certain is known: the one whose name occurs in its
-/// host's, or else the next of the first `sites`, which have brokers.
+/// Guesses the site of voter `index` of `of`: the site whose name occurs in its host name, or else the next of the
+/// first `sites` sites, which are those with brokers.
 fn guessed_site(
     (index, of): (usize, usize),
     host: &str,
@@ -306,7 +311,7 @@ fn word(name: &str) -> String {
     name.trim().chars().take(MAX_NAME).map(|c| if valid(c) { c } else { '-' }).collect()
 }
 
-/// `name`, or something like it that neither a site nor a host has.
+/// Returns `name`, with a numeric suffix if a site or host already has that name.
 pub(super) fn unused(name: &str, topology: &Topology) -> String {
     let name = if name.is_empty() { "host" } else { name };
     let taken = |name: &str| topology.site(name).is_some() || topology.host(name).is_some();

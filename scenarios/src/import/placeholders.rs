@@ -25,8 +25,10 @@ pub(super) fn left_open(file: &str, text: &str, findings: &mut Findings) -> Opti
     node::documents(&plain).ok()?;
     let (line, first) = found.first()?;
     let text = match found.len() {
-        1 => format!("`{{{{ {first} }}}}` is a template placeholder; its value is left open"),
-        count => format!("the values of {count} template placeholders such as `{{{{ {first} }}}}` are left open"),
+        1 => format!("`{{{{ {first} }}}}` is a template placeholder; its value is treated as unknown"),
+        count => {
+            format!("the values of {count} template placeholders such as `{{{{ {first} }}}}` are treated as unknown")
+        }
     };
     findings.assume(Place { file, line: *line }, text);
     Some(plain)
@@ -35,5 +37,5 @@ pub(super) fn left_open(file: &str, text: &str, findings: &mut Findings) -> Opti
 /// Returns a hint for a syntax error in a file with placeholders or statements of a template.
 pub(super) fn hint(text: &str) -> &'static str {
     let is_template = text.contains("{{") || text.contains("{%");
-    if is_template { "; if the file is a template, name the rendered file instead" } else { "" }
+    if is_template { "; if the file is a template, pass the rendered file instead" } else { "" }
 }

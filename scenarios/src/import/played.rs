@@ -1,4 +1,5 @@
-//! What the tasks of a deployment leave on its machines: those of the playbooks that are named, or else of the templates' roles.
+//! The files that a deployment's tasks leave on its hosts. The tasks come from the given playbooks, or else from the
+//! templates' roles.
 
 use models::zk::release::ZooKeeperRelease;
 
@@ -9,21 +10,21 @@ use super::setup::{self, Machines, Stored};
 use super::several::{File, Files};
 use super::{Beside, Findings, Kind, Place};
 
-/// The files of servers when all tasks have run.
+/// The servers' configuration files after all tasks have run.
 #[derive(Default)]
 pub(super) struct Played {
-    /// In the order of the inventory.
+    /// Broker files, in inventory order.
     pub(super) brokers: Vec<Stored>,
     pub(super) servers: Vec<Stored>,
-    /// Whether playbooks said which machines get them.
+    /// Whether playbooks determined which hosts get the files.
     pub(super) is_whole: bool,
-    /// The releases whose archives were fetched.
+    /// Versions of the downloaded archives.
     pub(super) kafka: Option<Named>,
     pub(super) zookeeper: Option<ZooKeeperRelease>,
 }
 
 impl Played {
-    /// Follows the tasks. `loaded` learns the variables of the roles that run, and the facts that they set.
+    /// Evaluates the tasks. Adds the variables of the roles that run, and the facts they set, to `loaded`.
     pub(super) fn new(loaded: &mut Loaded, files: &Files<'_>, beside: Beside<'_>, findings: &mut Findings) -> Self {
         let named = [files.brokers, files.ensembles].concat();
         let mut machines = Machines::new(&named, beside);
@@ -32,7 +33,7 @@ impl Played {
         playbooks.iter().for_each(|(file, document)| player.playbook(file, document, 0));
         let is_whole = !player.machines.running(Kind::Broker).is_empty();
         if let Some((file, _)) = playbooks.first().filter(|_| !is_whole && files.brokers.is_empty()) {
-            findings.assume(Place { file, line: 1 }, "no task that is followed writes a `server.properties`");
+            findings.assume(Place { file, line: 1 }, "none of the evaluated tasks writes a `server.properties`");
         }
         let mut done = Vec::new();
         for (kind, templates) in [(Kind::Ensemble, files.ensembles), (Kind::Broker, files.brokers)] {
@@ -51,7 +52,7 @@ impl Played {
         setup::tell(&machines, named.iter().map(|(file, _)| *file), findings);
         let of = |kind: Kind, templates: &[File<'_>]| {
             let mut running = machines.running(kind);
-            // Who names a template means that one, whichever the conditions choose.
+            // An explicitly given template is used even if the conditions select another.
             let is_named = |it: &Stored| {
                 it.text.lines.iter().any(|line| templates.iter().any(|(file, _)| *file == &*line.origin.file))
             };

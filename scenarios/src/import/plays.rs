@@ -1,4 +1,4 @@
-//! The order in which Ansible runs tasks, and on which machines: plays, roles, blocks and included files.
+//! Ansible's execution order and host selection for plays, roles, blocks and includes.
 
 use std::collections::BTreeMap;
 
@@ -10,31 +10,32 @@ use super::several::Files;
 use super::tasks::{self, Task};
 use crate::yaml::node::{self, Node};
 
-/// Deepest nesting of playbooks, roles, blocks and included files.
+/// Maximum nesting depth of playbooks, roles, blocks and includes.
 const MAX_DEPTH: usize = 12;
-/// How often all variables are put into each other anew, which takes long where there are thousands.
+/// Maximum number of times that all variables are re-expanded, which is slow with thousands of them.
 const MAX_RENEWALS: usize = 48;
 
-/// What is handed down to the tasks of a play, a role or a block.
+/// The context that the tasks of a play, role or block inherit.
 #[derive(Clone, Default)]
 pub(super) struct Scope {
     pub(super) hosts: Vec<String>,
     pub(super) playbook: String,
-    /// A path in the folder `tasks` of the role.
+    /// A path in the role's `tasks` directory.
     pub(super) role: Option<String>,
     pub(super) variables: Variables,
-    /// The condition around them that nobody can decide.
+    /// The enclosing condition that could not be evaluated, if any.
     pub(super) guess: Option<Origin>,
     depth: usize,
 }
 
 impl Scope {
-    /// That of a play on these machines.
+    /// Creates the scope of a play on these hosts.
     pub(super) fn of(hosts: Vec<String>, playbook: &str) -> Self {
         Self { hosts, playbook: playbook.to_owned(), ..Self::default() }
     }
 
-    /// Where a file may lie that a task of `file` names, if `folder` is that of its kind.
+    /// Returns the candidate paths of a file that a task in `file` refers to. `folder` is the standard directory for
+    /// its kind.
     pub(super) fn places(&self, file: &str, folder: &str, name: &str) -> Vec<String> {
         if let Some(known) = name.strip_prefix(ansible_files::CONTROL_NODE) {
             return vec![super::project::normal(known)];
@@ -46,21 +47,21 @@ impl Scope {
         let beside =
             [file, &self.playbook].into_iter().flat_map(|of| [path(of, &format!("{folder}/{name}")), path(of, name)]);
         let places = of_role.chain(beside).filter(|_| !name.starts_with('/'));
-        // `{{ role_path }}/templates/a.j2`, or a path that the project has on another machine.
+        // `{{ role_path }}/templates/a.j2`, or the project's path on another machine.
         let plain = name.rsplit_once('/').map(|(_, plain)| self.places(file, folder, plain));
         places.chain(plain.into_iter().flatten()).collect()
     }
 }
 
-/// A run of playbooks.
+/// Interpreter for playbooks.
 pub(super) struct Player<'a, 'm> {
     pub(super) loaded: &'a mut Loaded,
     pub(super) machines: &'a mut Machines<'m>,
-    /// The files that were named.
+    /// The files that the user passed.
     pub(super) files: &'a Files<'a>,
-    /// All variables as the role under way sees them.
+    /// All variables as the current role sees them.
     pub(super) deployment: Deployment<'static>,
-    /// Whether there are facts or files that the variables do not know of yet.
+    /// Whether facts or files were added since the variables were last expanded.
     pub(super) is_stale: bool,
     seen_by: Option<String>,
     renewals: usize,
@@ -72,7 +73,7 @@ impl<'a, 'm> Player<'a, 'm> {
         Self { loaded, machines, files, deployment, is_stale: false, seen_by: None, renewals: 0 }
     }
 
-    /// Makes the variables those that a role sees now.
+    /// Reloads the variables for the scope's role if they are stale.
     pub(super) fn renew(&mut self, scope: &Scope) {
         let is_due = self.is_stale || self.seen_by != scope.role;
         if is_due && self.renewals == MAX_RENEWALS {
@@ -94,17 +95,17 @@ impl<'a, 'm> Player<'a, 'm> {
         depth >= MAX_DEPTH
     }
 
-    /// The first of these files that there is, with what it holds.
+    /// Loads the first of these files that exists.
     pub(super) fn load(&mut self, places: &[String]) -> Option<(String, Vec<Node>)> {
         let (file, text) = places.iter().find_map(|place| self.machines.lying_at(place, &Origin::default()))?;
         let documents = node::documents(&text).unwrap_or_else(|(at, why)| {
-            self.machines.remark(&Origin::new(&file, at.line), format!("the file is not followed: {why}"));
+            self.machines.remark(&Origin::new(&file, at.line), format!("skipping this file: {why}"));
             Vec::new()
         });
         Some((file, documents))
     }
 
-    /// Runs the plays of a file, or its tasks on the machines of brokers.
+    /// Runs a file's plays or, for a task file, its tasks on the broker hosts.
     pub(super) fn playbook(&mut self, file: &str, document: &Node, depth: usize) {
         if !document.items().iter().all(ansible_files::is_play) {
             let role = file.contains("tasks/").then(|| file.to_owned());
@@ -132,7 +133,7 @@ impl<'a, 'm> Player<'a, 'm> {
     fn missing(&mut self, origin: &Origin, name: &str) {
         let lower = name.to_lowercase();
         if ["kafka", "zoo", "zk", "broker", "config"].iter().any(|word| lower.contains(word)) {
-            self.machines.remark(origin, format!("`{name}` is not here: its tasks are not followed"));
+            self.machines.remark(origin, format!("`{name}` was not found; skipping its tasks"));
         }
     }
 
@@ -159,7 +160,8 @@ impl<'a, 'm> Player<'a, 'm> {
             .for_each(|tasks| self.tasks(file, tasks, &scope));
     }
 
-    /// The machines that a pattern means: `kafka:!kafka[0]`. Without an inventory one stands for all.
+    /// Returns the hosts that match a pattern such as `kafka:!kafka[0]`. Without an inventory, returns one unnamed
+    /// host.
     fn hosts(&self, patterns: &str) -> Vec<String> {
         let inventory = &self.loaded.inventory;
         let Some(first) = inventory.hosts.first() else { return vec![String::new()] };
@@ -184,7 +186,7 @@ impl<'a, 'm> Player<'a, 'm> {
         hosts.into_iter().filter(|host| seen.insert(*host)).map(str::to_owned).collect()
     }
 
-    /// The path that the tasks of a role begin with, if the role is here.
+    /// Returns the path of a role's main task file, if the role exists locally.
     fn find_role(&self, name: &str, scope: &Scope) -> Option<String> {
         let name = name.trim_end_matches('/');
         let plain = name.rsplit(['/', '.']).next().unwrap_or(name);
@@ -195,13 +197,13 @@ impl<'a, 'm> Player<'a, 'm> {
                 .into_iter()
                 .chain(beside_role)
         });
-        // The playbook of a single role lies within it, and calls it as its folder was once called.
+        // A single role's playbook may be inside the role, and refer to it by a former directory name.
         let is_own = scope.role.is_none() && ["kafka", "zookeeper"].iter().any(|word| plain.contains(word));
         let around =
             ["tasks/main.yml", "../tasks/main.yml"].map(|it| path(&scope.playbook, it)).into_iter().filter(|_| is_own);
         let mut files =
             folders.flat_map(|folder| ["yml", "yaml"].map(|end| format!("{folder}/tasks/main.{end}"))).chain(around);
-        // A role may have nothing but variables.
+        // A role may consist only of variables.
         files.find(|file| {
             [file.clone(), file.replace("/tasks/main.", "/defaults/main.")]
                 .iter()
@@ -209,7 +211,7 @@ impl<'a, 'm> Player<'a, 'm> {
         })
     }
 
-    /// An entry of `roles` or `dependencies`, with its variables and its condition.
+    /// Runs an entry of `roles` or `dependencies`, with its variables and its condition.
     fn listed_role(&mut self, file: &str, entry: &Node, scope: &Scope) {
         let task = Task { origin: Origin::new(file, entry.at.line), node: entry };
         let mut inner = self.narrowed(&task, scope);
@@ -224,7 +226,7 @@ impl<'a, 'm> Player<'a, 'm> {
         }
     }
 
-    /// Runs the role whose tasks begin with the file `main`, or with another one beside it.
+    /// Runs the role whose main task file is `main`, starting from the file `from` if that is given.
     pub(super) fn role_at(&mut self, main: &str, from: Option<&str>, scope: &Scope) {
         let origin = Origin::new(main, 1);
         if scope.hosts.is_empty() || self.is_too_deep(scope.depth, &origin) || !self.machines.goes_on(&origin) {
@@ -267,7 +269,7 @@ impl<'a, 'm> Player<'a, 'm> {
         }
     }
 
-    /// Runs another file or a role, once for each item. Machines that get the same one run it together.
+    /// Runs an included file or role once per item. Hosts that include the same one run it together.
     fn include(&mut self, task: &Task<'_>, module: &str, given: &Node, scope: &Scope) {
         let mut runs: BTreeMap<(usize, String, Option<String>), Scope> = BTreeMap::new();
         let shared = self.deployment.shared();
@@ -309,7 +311,7 @@ impl<'a, 'm> Player<'a, 'm> {
         }
     }
 
-    /// What is handed down within a block or a role: its variables, and the machines on which its condition may hold.
+    /// Returns the scope inside a block or role: its variables, and the hosts on which its condition may hold.
     fn narrowed(&self, task: &Task<'_>, scope: &Scope) -> Scope {
         let mut inner = scope.clone();
         inner.variables.extend(task.node.get("vars").map(inventory::variables).unwrap_or_default());

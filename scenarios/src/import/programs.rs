@@ -1,6 +1,6 @@
-//! What runs somewhere, as far as names tell it.
+//! Classifies programs by their names.
 
-/// Words in the names of what has to do with Kafka, and is neither a broker nor a ZooKeeper server.
+/// Words in the names of related programs that are neither brokers nor ZooKeeper servers.
 const OTHERS: &[&str] = &[
     "connect",
     "rest",
@@ -29,18 +29,18 @@ const OTHERS: &[&str] = &[
     "emqx",
     "pulsar",
 ];
-/// The same of containers, of which there are more.
+/// Additional such words for container names.
 const OTHER_CONTAINERS: &[&str] = &[
     "init", "setup", "create", "proxy", "gateway", "bridge", "stream", "app", "service", "test", "tool", "jmx", "perf",
     "web", "api", "worker", "magic", "lag", "burrow", "offset", "sink", "source", "python", "spring",
 ];
 
-/// Whether a name is that of a program around Kafka: `kafka-connect`, `kafka_exporter`.
+/// Whether the name is that of a companion program, such as `kafka-connect` or `kafka_exporter`.
 pub(super) fn is_around_kafka(name: &str) -> bool {
     words(name).iter().any(|word| OTHERS.iter().any(|other| word.starts_with(other)))
 }
 
-/// Whether a container or an image of that name is a broker: `kafka-broker`, `my_kafka2`.
+/// Whether a container or image name suggests a broker, such as `kafka-broker` or `my_kafka2`.
 pub(super) fn is_broker(name: &str) -> bool {
     let words = words(name);
     let is_other = |word: &String| OTHER_CONTAINERS.iter().any(|other| word.starts_with(other));
@@ -53,7 +53,7 @@ fn words(name: &str) -> Vec<String> {
 }
 
 #[test]
-fn brokers_are_known_from_what_is_around_them() {
+fn brokers_are_distinguished_from_companion_programs() {
     for name in ["kafka", "kafka-broker", "my_kafka2", "broker-1", "kubernetes-kafka_3.6"] {
         assert!(is_broker(name), "{name}");
     }

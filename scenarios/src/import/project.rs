@@ -1,42 +1,42 @@
-//! The files of a docker-compose project, put together as docker does it: later ones go before earlier ones.
+//! Loads the files of a Compose project as Docker does: later files override earlier ones.
 
 use super::describe::Lines;
 use super::several::File;
 use super::{Beside, Findings, Place};
 use crate::yaml::node::{self, Node, Value};
 
-/// Most files of a project.
+/// Maximum number of files in a project.
 const MAX_FILES: usize = 32;
-/// Files that docker looks for itself.
+/// Docker's default file names.
 const DEFAULTS: &[&str] = &["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
-/// The first of these that lies beside one of those counts as well.
+/// The first of these that exists next to a default file is merged in.
 const OVERRIDES: &[&str] =
     &["compose.override.yml", "compose.override.yaml", "docker-compose.override.yml", "docker-compose.override.yaml"];
 
-/// A file.
+/// One Compose file.
 pub(super) struct Part {
-    /// Its path from the folder of the first one.
+    /// Path relative to the first file's directory.
     path: String,
     pub(super) node: Node,
-    /// Whether its services run. Others are there to be extended.
+    /// Whether its services run. Other files are only loaded for `extends`.
     pub(super) runs: bool,
 }
 
-/// All files, in the order in which they were given, and what they bring in.
+/// The given files in order, followed by the files they refer to.
 #[derive(Default)]
 pub(super) struct Project {
     pub(super) parts: Vec<Part>,
     pub(super) lines: Lines,
-    /// Lines of all files so far.
+    /// Total number of lines so far.
     length: usize,
 }
 
 impl Project {
-    /// Reads the files and those that they name. What cannot be read is said, and left out.
+    /// Loads the files and those they refer to. Unreadable files are reported and skipped.
     pub(super) fn load(files: &[File<'_>], beside: Beside<'_>, findings: &mut Findings) -> Self {
         let mut project = Self::default();
         let first = files.first().map_or("", |(file, _)| file);
-        // A pattern sorts `docker-compose.override.yml` before the file that it changes.
+        // A shell glob sorts `docker-compose.override.yml` before the file that it overrides.
         let (last, before): (Vec<_>, Vec<_>) = files.iter().partition(|(file, _)| plain(file).contains(".override."));
         for (file, text) in before.into_iter().chain(last) {
             project.add(plain(file), file, text, true, findings);
@@ -76,7 +76,8 @@ impl Project {
         project
     }
 
-    /// The name under which findings are noted: lines are numbered through all files, so that they tell which one is meant.
+    /// Returns the file name used for all findings. Lines are numbered across all files, so the line identifies the
+    /// real file.
     pub(super) fn name(&self) -> &str {
         self.lines.0.first().map_or("", |(name, _)| name)
     }
@@ -97,7 +98,7 @@ impl Project {
         }
     }
 
-    /// The part in which a service is to be found that another one extends.
+    /// Returns the file that contains the service that `extends` refers to.
     pub(super) fn home<'a>(&'a self, part: &'a Part, extends: &Node) -> Option<&'a Part> {
         let Some(file) = extends.text("file") else { return Some(part) };
         let path = from(part, file);
@@ -105,7 +106,7 @@ impl Project {
     }
 }
 
-/// A file that another one names.
+/// A file that another file refers to.
 struct Named {
     path: String,
     line: usize,
@@ -130,7 +131,7 @@ fn named(part: &Part) -> Vec<Named> {
     all
 }
 
-/// A path that `part` names, from the folder of the first file.
+/// Resolves a path in `part` relative to the first file's directory.
 fn from(part: &Part, path: &str) -> String {
     match part.path.rsplit_once('/') {
         Some((folder, _)) if !path.starts_with('/') => normal(&format!("{folder}/{path}")),
@@ -138,7 +139,7 @@ fn from(part: &Part, path: &str) -> String {
     }
 }
 
-/// A path without steps that lead nowhere.
+/// Removes `.` and `..` components from a path.
 pub(super) fn normal(path: &str) -> String {
     let mut steps: Vec<&str> = Vec::new();
     for step in path.split('/') {
@@ -151,12 +152,12 @@ pub(super) fn normal(path: &str) -> String {
     steps.join("/")
 }
 
-/// The name of a file without its folder.
+/// Returns the file name without its directory.
 fn plain(path: &str) -> &str {
     path.rsplit(['/', '\\']).next().unwrap_or_default()
 }
 
-/// A path from the folder of `first`, as the user would write it.
+/// Resolves `path` relative to the directory of `first`, in the form the user would write.
 pub(super) fn beside_of(first: &str, path: &str) -> String {
     if path.starts_with('/') {
         return path.to_owned();

@@ -1,4 +1,5 @@
-//! Java's properties syntax (`java.util.Properties.load`) with line numbers. Both systems read their files through it.
+//! Parser for Java's properties syntax (`java.util.Properties.load`) that keeps line numbers. Both Kafka and ZooKeeper
+//! use this syntax.
 
 use super::ImportError;
 
@@ -11,7 +12,7 @@ pub(super) struct Property {
     pub(super) value: String,
 }
 
-/// Reads a file. Of a key that is given several times all are returned; the last one counts in the real systems.
+/// Parses a file. Returns every occurrence of a repeated key; the real systems use the last one.
 pub(super) fn read(file: &str, text: &str) -> (Vec<Property>, Vec<ImportError>) {
     let (mut properties, mut errors) = (Vec::new(), Vec::new());
     for (line, logical) in logical_lines(text) {
@@ -27,15 +28,15 @@ fn is_blank(c: char) -> bool {
     matches!(c, ' ' | '\t' | '\u{c}')
 }
 
-/// Lines with their continuations, without comments and blank lines, each with the number of its first line.
+/// Returns the logical lines, without comments and blank lines, each with the number of its first physical line.
 fn logical_lines(text: &str) -> Vec<(usize, String)> {
-    // A lone CR ends a line as well; a byte order mark is what some editors leave.
+    // A lone CR also ends a line. Some editors add a byte order mark.
     let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n");
     let mut lines: Vec<(usize, String)> = Vec::new();
     let mut continued = false;
     for (index, line) in text.split('\n').enumerate() {
         let line = line.trim_start_matches(is_blank);
-        // Within a continuation neither `#` nor emptiness has a meaning.
+        // Within a continuation, `#` and empty lines are not special.
         if !continued && (line.is_empty() || line.starts_with(['#', '!'])) {
             continue;
         }
@@ -51,7 +52,7 @@ fn logical_lines(text: &str) -> Vec<(usize, String)> {
     lines
 }
 
-/// Key and value of a logical line: the key ends at the first `=`, `:` or blank that is not escaped.
+/// Splits a logical line into key and value at the first unescaped `=`, `:` or blank.
 fn split(line: &str) -> Result<(String, String), String> {
     let mut escaped = false;
     let end = line.find(|c| {
@@ -88,7 +89,8 @@ fn unescape(text: &str) -> Result<String, String> {
         };
         units.extend_from_slice(c.encode_utf16(&mut [0; 2]));
     }
-    String::from_utf16(&units).map_err(|_| "half a character: `\\ud800` to `\\udfff` come in pairs".to_owned())
+    String::from_utf16(&units)
+        .map_err(|_| "unpaired surrogate: escapes from `\\ud800` to `\\udfff` must come in pairs".to_owned())
 }
 
 #[cfg(test)]

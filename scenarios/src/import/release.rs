@@ -1,4 +1,4 @@
-//! The releases of Kafka that files name: those that are known, and the nearest one for others.
+//! Maps the Kafka version in a file to the nearest simulated version.
 
 use std::fmt;
 
@@ -14,18 +14,18 @@ use super::source::Source;
 use super::{AnyKafka, Findings};
 use crate::NotSimulated;
 
-/// What runs according to a file.
+/// A Kafka version that a file specifies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Named {
-    /// That release, or the nearest one that is known.
+    /// That version, or the nearest known one.
     pub(super) release: AnyKafka,
-    /// What the file says, if that is another one.
+    /// The version as written, if it is not known.
     unknown: Option<String>,
 }
 
 impl Named {
-    /// A release by its name. Of an unknown bug fix release the last one of its line stands in, of newer ones the newest one, of older
-    /// ones the oldest. `None` for words such as `latest`.
+    /// Parses a version. An unknown patch version maps to the latest of its series, a newer version to the newest known
+    /// one, and an older version to the oldest. Returns `None` for tags such as `latest`.
     pub(super) fn parse(name: &str) -> Option<Self> {
         if let Ok(release) = AnyKafka::parse(name) {
             return Some(Self { release, unknown: None });
@@ -41,10 +41,12 @@ impl Named {
         Some(Self { release, unknown: Some(name.to_owned()) })
     }
 
-    /// What is said of it, where `release` is it in the mode of the cluster.
+    /// Returns the assumption to report. `release` is this version in the cluster's mode.
     pub(super) fn remark(&self, release: impl fmt::Display) -> String {
-        let unknown =
-            self.unknown.as_ref().map(|name| format!("; the files name {name}, which is not known to the simulator"));
+        let unknown = self
+            .unknown
+            .as_ref()
+            .map(|name| format!("; the files specify {name}, which is not known to the simulator"));
         format!("Kafka {release} with its known bugs{}", unknown.unwrap_or_default())
     }
 }
@@ -59,7 +61,7 @@ pub(super) fn is_since(release: impl fmt::Display, first: &str) -> bool {
     Release::parse(&release.to_string()).is_some_and(|release| release.has(first))
 }
 
-/// A cluster runs one release here, that of its first broker.
+/// Reports mixed versions. All simulated brokers run the first broker's version.
 pub(super) fn tell_mixed(brokers: &[Source], findings: &mut Findings) {
     let mut named = brokers.iter().filter_map(|source| Some((source, source.release.as_ref()?.release)));
     let Some((_, first)) = named.next() else { return };

@@ -8,15 +8,15 @@ use crate::cluster::FIXED;
 use crate::limits;
 use crate::units::show_span;
 
-/// Options that differ between the brokers of any cluster.
+/// Properties that normally differ between brokers.
 const OWN: &[&str] = &["broker.id", "broker.rack", "log.dirs"];
 /// Start of the remark that lists harmless unknown options.
 const IGNORED: &str = "Ignored (not simulated): ";
 /// Start of the text of an [`Assumption`] about a field or a resource that the import does not reflect.
 pub(super) const NOT_IMPORTED: &str = "not imported: ";
-/// Most such remarks in a short report.
+/// Maximum number of such remarks in a short report.
 const MOST_NOT_IMPORTED: usize = 10;
-/// Start of the further ones.
+/// Prefix of the remarks beyond that number.
 const ALSO_NOT_IMPORTED: &str = "also not imported: ";
 /// Start of a warning about a line that does not reach the process that would read it.
 pub(super) const NO_EFFECT: &str = "no effect";
@@ -73,7 +73,7 @@ impl ImportedCluster {
         by_cause.values().filter_map(tell).collect()
     }
 
-    /// Kafka compares racks letter by letter.
+    /// Reports rack names that differ only in case or surrounding punctuation. Kafka compares them exactly.
     fn racks_alike(&self) -> Option<String> {
         let racks =
             self.cluster.kafka.brokers.iter().filter_map(|broker| Some(broker.config.rack.as_ref()?.0.as_str()));
@@ -94,7 +94,7 @@ impl ImportedCluster {
         let differing = values.into_iter().filter(|(option, values)| values.len() > 1 && !OWN.contains(option));
         let tell = |(option, values): (&str, BTreeMap<String, Vec<String>>)| {
             let values: Vec<String> =
-                values.iter().map(|(value, ids)| format!("{} at broker {}", shown(value), ids.join(", "))).collect();
+                values.iter().map(|(value, ids)| format!("{} on broker {}", shown(value), ids.join(", "))).collect();
             format!("brokers differ in `{option}`: {}", values.join("; "))
         };
         differing.map(tell).collect()

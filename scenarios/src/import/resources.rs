@@ -1,4 +1,4 @@
-//! Custom resources of Kafka operators: their metadata, and the report on those that no importer reads.
+//! Custom resources of Kafka operators: their metadata, and the report on those that are not imported.
 
 use super::describe::Document;
 use super::fields::Fields;
@@ -8,7 +8,7 @@ use crate::yaml::node::Node;
 
 /// Domains of the operators' API groups, labels and annotations.
 const OPERATORS: [&str; 3] = ["strimzi.io", "platform.confluent.io", "eventstreams.ibm.com"];
-/// Topic properties that decide what a failure costs.
+/// Topic properties that affect durability.
 const OF_DURABILITY: [&str; 2] = ["min.insync.replicas", "unclean.leader.election.enable"];
 
 /// Whether `document` has one of these kinds in the API group `group`.

@@ -1,4 +1,4 @@
-//! A scenario around an imported cluster: the clients and the chaos of `stretch-cluster`.
+//! Wraps an imported cluster in a scenario, with the clients and random faults of `stretch-cluster`.
 
 use models::id::{ClusterId, HostId};
 use models::kafka::config::{ConsumerConfig, OffsetReset};
@@ -15,16 +15,16 @@ use crate::workload::{ClientGroup, Workload};
 
 /// Assumed time from restarting a broker until it runs. It is an estimate for a JVM and a modest number of log segments.
 pub(super) const BROKER_START_UP: (Span, Span) = (Span::from_secs(10), Span::from_secs(20));
-/// Most partitions per topic of the default workload.
+/// Maximum number of partitions per topic in the default workload.
 pub(super) const MAX_PARTITIONS: u32 = 1_000;
 
 impl ImportedCluster {
-    /// The imported cluster with a producer and a consumer in each site, ten topics with the cluster's own defaults, 200
-    /// records of 1 kB a second in all, and faults drawn from the seed.
+    /// Returns a scenario for the cluster: one producer and one consumer per site, ten topics with the cluster's
+    /// defaults, a total of 200 records/s of 1 kB each, and faults generated from the seed.
     pub fn scenario(&self, name: &str) -> Scenario {
         let mut topology = self.topology.clone();
         let mut hosts = Vec::new();
-        // A site that only breaks ties runs no applications.
+        // A tie-breaker site runs no applications.
         let has_broker =
             |site| self.cluster.kafka.brokers.iter().any(|it| self.topology.hosts[usize::from(it.host.0)].site == site);
         for site in self.topology.site_ids().filter(|site| self.answers.sites != Sites::Rack || has_broker(*site)) {

@@ -10,7 +10,7 @@ use crate::yaml::node::Node;
 
 /// Zones that pods are spread over where no file names them: most cloud regions have three.
 const ZONES: usize = 3;
-/// Most zones that a constraint can imply without naming them.
+/// Maximum number of zones that a constraint can imply without naming them.
 const MAX_ZONES: usize = 16;
 const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED: &str = "preferredDuringSchedulingIgnoredDuringExecution";
@@ -158,7 +158,7 @@ fn weighted<'n>(item: &'n Node, term: &str, fields: &Fields) -> Option<&'n Node>
     fields.enter(item, &[term])
 }
 
-/// Pods that are alike: a node pool, a stateful set or a service.
+/// A set of identical pods: a node pool, a StatefulSet or a service.
 pub(super) struct Set<'a> {
     pub(super) name: &'a str,
     pub(super) place: Place<'a>,
@@ -218,7 +218,7 @@ pub(super) fn assign(sets: &[Set<'_>], findings: &mut Findings) -> Vec<Vec<Optio
             }
         }
         None if are_pinned => {}
-        None => findings.assume(place, "pods are spread evenly over the sites that their constraints name"),
+        None => findings.assume(place, "pods are spread evenly over the sites listed in their constraints"),
     }
     for set in used().filter(|set| sites.len() > 1 && set.pods > 1 && set.constraints.origin.is_none()) {
         let text = format!("no constraint spreads the pods of `{}`; placing them evenly over the sites", set.name);

@@ -1,4 +1,5 @@
-//! Scripts that start a cluster with `docker run` or `kubectl apply`, put as the file that would start the same.
+//! Converts scripts that start a cluster with `docker run` or `kubectl apply` to the equivalent Compose file or
+//! manifests.
 
 use serde_json::{Value, json};
 
@@ -23,12 +24,12 @@ const PLAIN: &[&str] = &[
     "--with-registry-auth",
 ];
 
-/// What a script starts, as manifests or as a compose file. `None` if no server is among it.
+/// Converts a script to manifests or a Compose file. Returns `None` if it starts no server.
 pub(super) fn as_description(text: &str) -> Option<String> {
     as_manifests(text).or_else(|| as_compose(text))
 }
 
-/// The here-documents that go to Kubernetes, each on its own lines, if an operator's resource `Kafka` is among them.
+/// Returns the here-documents piped to Kubernetes, at their original line numbers, if they include a `Kafka` resource.
 fn as_manifests(text: &str) -> Option<String> {
     let (mut manifests, mut end) = (String::new(), None);
     for line in text.lines() {
@@ -46,7 +47,8 @@ fn as_manifests(text: &str) -> Option<String> {
     manifests.lines().any(|line| line.trim() == "kind: Kafka").then_some(manifests)
 }
 
-/// The compose file; each service stands on the line on which its container is started. `None` if no broker is among them.
+/// Returns the equivalent Compose file, with each service on the line of its `run` command. Returns `None` if no server
+/// is started.
 fn as_compose(text: &str) -> Option<String> {
     if !["docker", "podman", "nerdctl"].iter().any(|program| text.contains(program)) {
         return None;
@@ -72,13 +74,13 @@ fn as_compose(text: &str) -> Option<String> {
     services.iter().any(is_server).then_some(compose)
 }
 
-/// Whether a script does nothing to a cluster after it has started it.
+/// Whether a script does nothing to the cluster after starting it.
 pub(super) fn only_starts(text: &str) -> bool {
     let (started, last) = containers_started(text);
     last == 0 && as_manifests(text).is_some() || started.iter().any(|(line, _)| *line >= last)
 }
 
-/// What `run [FLAGS] IMAGE [COMMAND]` starts, and what that is called.
+/// Converts `run [FLAGS] IMAGE [COMMAND]` to a service name and definition.
 fn service(words: &[String]) -> Option<(String, Value)> {
     let verb = words.iter().position(|word| matches!(word.as_str(), "run" | "create"))?;
     let mut rest =

@@ -1,4 +1,4 @@
-//! Which processes are of one cluster, where files describe several, as those of a replicator between them do.
+//! Groups processes into clusters when the files describe several, as replication set-ups do.
 
 use std::path::Path;
 
@@ -10,13 +10,13 @@ use super::{Findings, kraft, voters};
 /// The processes of one cluster.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Group {
-    /// What its own description calls it.
+    /// The cluster's name in its own description.
     pub(super) called: Option<String>,
     pub(super) brokers: Vec<Source>,
     pub(super) ensemble: Vec<Source>,
 }
 
-/// Numbers of parts, by member; members of one part have the same.
+/// Disjoint sets: members of the same set have the same number.
 struct Parts(Vec<usize>);
 
 impl Parts {
@@ -26,7 +26,7 @@ impl Parts {
     }
 }
 
-/// Most brokers that are tried as the one that connects to two clusters.
+/// Maximum number of brokers to try as the one that connects to two clusters.
 const MAX_SUSPECTS: usize = 8;
 
 /// Groups brokers and ZooKeeper servers by cluster, as [`connected`] does. A single broker that lists the servers of
@@ -68,11 +68,11 @@ pub(super) fn clusters(
     groups
 }
 
-/// Groups brokers and ZooKeeper servers by the servers that they name.
+/// Groups brokers and ZooKeeper servers by the servers that they list.
 ///
-/// Brokers that name a ZooKeeper server or a controller in common are of one cluster, and so are those whose servers form an ensemble. Brokers
-/// may name different servers of an ensemble that no file lists: without a sign that they are of different clusters, they are of one.
-/// `are_several` is such a sign: somebody copies from one cluster into another.
+/// Brokers belong to one cluster if they share a ZooKeeper server or a controller, or if their servers form an
+/// ensemble. Brokers may also list different servers of an ensemble that no file describes, so they stay in one cluster
+/// unless there is evidence of several. `are_several` is such evidence: something replicates between clusters.
 fn connected(brokers: Vec<Source>, ensemble: Vec<Source>, are_several: bool) -> Vec<Group> {
     let lists: Vec<Vec<Endpoint>> = brokers.iter().map(meeting_points).collect();
     let mut distinct: Vec<&[Endpoint]> = Vec::new();
@@ -83,7 +83,7 @@ fn connected(brokers: Vec<Source>, ensemble: Vec<Source>, are_several: bool) -> 
             distinct.push(list);
         }
     }
-    // Lists first, and behind them the servers.
+    // The set members are the distinct lists, followed by the servers.
     let mut parts = Parts((0..distinct.len() + ensemble.len()).collect());
     let member = |server: usize| distinct.len() + server;
     for (a, list) in distinct.iter().enumerate() {
@@ -144,9 +144,9 @@ fn ids_clash(brokers: &[Source], parts: &[usize]) -> bool {
         .any(|(index, (id, part))| ids[..index].iter().zip(parts).any(|(other, its)| other == id && its != part))
 }
 
-/// The ZooKeeper servers or the controllers through which a broker finds its cluster.
+/// Returns the ZooKeeper servers or controllers through which a broker finds its cluster.
 fn meeting_points(broker: &Source) -> Vec<Endpoint> {
-    // What is wrong with a list is said when the broker is read.
+    // Errors in the list are reported when the broker is parsed.
     let mut list = if kraft::is_kraft(broker) {
         let listed = voters::listed(broker).or(broker.value("controller.quorum.bootstrap.servers"));
         let address = |entry: &str| Endpoint::parse(entry.trim().rsplit('@').next()?, CONTROLLER_PORT);
@@ -161,10 +161,10 @@ fn meeting_points(broker: &Source) -> Vec<Endpoint> {
     list
 }
 
-/// The port of a controller whose address names none.
+/// Default controller port.
 const CONTROLLER_PORT: u16 = 9093;
 
-/// The servers that answer there: those that are called so, or else those behind a service that is called like them.
+/// Returns the servers at an endpoint: those with that host name, or else those behind a service named like them.
 fn servers_at(endpoint: &Endpoint, ensemble: &[Source]) -> Vec<usize> {
     let all = |is_it: &dyn Fn(&Source) -> bool| -> Vec<usize> {
         (0..ensemble.len()).filter(|server| is_it(&ensemble[*server])).collect()
@@ -186,23 +186,23 @@ fn is_machine(server: &Source, host: &str) -> bool {
     server.machine.as_deref().is_some_and(|machine| is_same(&normal(machine), host))
 }
 
-/// The hosts of an ensemble, as one of its servers lists them.
+/// Returns the ensemble's hosts as one of its servers lists them.
 fn listed(server: &Source) -> impl Iterator<Item = String> {
     let lines = server.properties.iter().filter(|property| property.key.starts_with("server."));
     lines.map(|property| normal(split_host(property.value.trim()).0)).filter(|host| !host.is_empty() && !is_local(host))
 }
 
-/// Whether a server knows another one by its name, or both know a third.
+/// Whether `server` lists `other`, or both list the same third server.
 fn lists_server(server: &Source, other: &Source) -> bool {
     listed(server).any(|host| is_machine(other, &host) || listed(other).any(|its| its == host))
 }
 
-/// What tells clusters apart in the names of their machines, or else of their files: `dc1` of `broker-dc1`.
+/// Names each cluster after the word that distinguishes its host names, or else its file names: `dc1` for `broker-dc1`.
 pub(super) fn names(groups: &[Group]) -> Vec<String> {
     let words = |text: &str| -> Vec<String> {
         let mut apart = String::new();
         for c in text.chars() {
-            // `srcKafka1` is of two words.
+            // `srcKafka1` is two words.
             if c.is_ascii_uppercase() && apart.ends_with(|before: char| before.is_ascii_lowercase()) {
                 apart.push(' ');
             }
@@ -211,7 +211,7 @@ pub(super) fn names(groups: &[Group]) -> Vec<String> {
         let words = apart.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
         words.map(str::to_lowercase).collect()
     };
-    // What all brokers of a cluster have in their names.
+    // The words common to the names of all brokers in a cluster.
     let common = |group: &Group| -> Vec<String> {
         let named = |broker: &Source| words(group.called.as_ref().or(broker.machine.as_ref()).unwrap_or(&broker.file));
         let mut all = group.brokers.iter().map(named);
@@ -222,7 +222,7 @@ pub(super) fn names(groups: &[Group]) -> Vec<String> {
     let own = |index: usize| {
         let is_own = |word: &&String| {
             let is_elsewhere = all.iter().enumerate().any(|(other, words)| other != index && words.contains(word));
-            // `kafka1` is a broker's name, and no cluster's.
+            // `kafka1` names a broker, not a cluster.
             let is_name = word.chars().any(|c| c.is_ascii_alphabetic())
                 && !(all[index].len() == 1 && word.ends_with(|c: char| c.is_ascii_digit()));
             !is_elsewhere && is_name

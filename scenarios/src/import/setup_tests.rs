@@ -1,8 +1,8 @@
-//! Scripts and tasks of Ansible that make the files of servers.
+//! Tests for scripts and Ansible tasks that generate configuration files.
 
 use super::{Answers, Files, ImportedCluster, Kind, clusters, is_setup, kind};
 
-/// Reads files as they were named, beside which others lie.
+/// Imports `files`. `others` are neighbouring files that the importer may look up.
 fn read(files: &[(&str, &str)], others: &[(&str, &str)]) -> ImportedCluster {
     let of = |wanted: Kind| -> Vec<(&str, &str)> {
         files.iter().copied().filter(|(file, text)| kind(file, text) == Some(wanted)).collect()
@@ -15,7 +15,8 @@ fn read(files: &[(&str, &str)], others: &[(&str, &str)]) -> ImportedCluster {
     clusters(&files, &beside, &Answers::default()).unwrap().clusters.remove(0).1
 }
 
-/// Each broker with its machine and the value of an option; the servers or controllers; the release.
+/// Summarises each broker with its host and the value of `option`, the ZooKeeper servers or controllers, and the
+/// version.
 fn shape(imported: &ImportedCluster, option: &str) -> String {
     let (cluster, host) = (&imported.cluster, |id| imported.topology.host_name(id));
     let broker = |it: &crate::cluster::Broker| {
@@ -232,7 +233,7 @@ fn kafka_that_is_fetched_and_started_runs_as_it_is_shipped() {
 }
 
 #[test]
-fn a_loop_goes_over_the_servers_of_a_file_or_over_some_that_nobody_knows() {
+fn a_loop_reads_servers_from_a_file_or_assumes_them() {
     let script = "#!/bin/sh\nif [ -d /opt/zk ]; then systemctl start zk; else cp conf/zoo_sample.cfg conf/zoo.cfg; echo syncLimit=8 >> conf/zoo.cfg; fi\n\
                   n=0\nALL=''\nwhile read host; do\n n=$((n+1))\n echo server.$n=$host:2888:3888 >> conf/zoo.cfg\n ALL+=$host,\ndone < servers\n\
                   sed -i \"s/broker.id=0/broker.id=$1/; s/localhost:2181/$ALL/\" config/server.properties\n";
@@ -246,7 +247,7 @@ fn a_loop_goes_over_the_servers_of_a_file_or_over_some_that_nobody_knows() {
 }
 
 #[test]
-fn an_inventory_may_be_called_like_yaml_and_variables_that_are_none_are_told() {
+fn an_ini_inventory_may_have_a_yaml_name_and_invalid_variables_are_reported() {
     let found = read(&[("hosts.yml", INVENTORY.1), TEMPLATE], &[("group_vars/all.yml", "parts: [\n")]);
     assert_eq!(shape(&found, "num.partitions"), "1@k1 1, 2@k2 1 | z1 z2 z3 | fixed");
     assert_says(&found, "skipping the variables in this file");
@@ -261,10 +262,10 @@ fn an_id_that_depends_on_the_machine_is_another_one_on_each() {
 }
 
 #[test]
-fn a_playbook_that_comes_to_nothing_is_told() {
+fn a_playbook_without_effect_is_reported() {
     let found = read(&[INVENTORY, ("site.yml", "- hosts: kafka\n  roles: [acme.kafka]\n")], &[]);
-    assert_says(&found, "site.yml:2: `acme.kafka` is not here");
-    assert_says(&found, "site.yml:1: no task that is followed writes");
+    assert_says(&found, "site.yml:2: `acme.kafka` was not found");
+    assert_says(&found, "site.yml:1: none of the evaluated tasks writes");
     let files = Files {
         deployments: &[INVENTORY],
         descriptions: &[("site.yml", "- hosts: kafka\n\ttasks: []\n")],

@@ -1,4 +1,4 @@
-//! All that an operator's files describe: one cluster, or several with what is copied between them.
+//! Imports everything that the files describe: one cluster, or several with the flows between them.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -21,25 +21,26 @@ use crate::yaml::node;
 /// Path and text of a file.
 pub type File<'a> = (&'a str, &'a str);
 
-/// Files of an operator by what they are.
+/// The files to import, by kind.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Files<'a> {
-    /// One of each broker, or one of all. Beside descriptions: what containers have in their images, or in a config map that is no file.
+    /// Broker files: one per broker, or one for all. Together with descriptions, they supply the settings that are
+    /// inside an image or in a missing ConfigMap.
     pub brokers: &'a [File<'a>],
-    /// `zoo.cfg`, of all servers or of each.
+    /// `zoo.cfg` files: one per server, or one for all.
     pub ensembles: &'a [File<'a>],
-    /// Files that describe all of it.
+    /// Descriptions of whole clusters.
     pub descriptions: &'a [File<'a>],
-    /// MirrorMaker's own.
+    /// MirrorMaker 2 property files.
     pub mirror_makers: &'a [File<'a>],
-    /// What templates of brokers and ensembles are filled in with: inventories of Ansible, and files with variables.
+    /// Ansible inventories and variable files, used to render broker and ZooKeeper templates.
     pub deployments: &'a [File<'a>],
 }
 
-/// Clusters as files describe them, and what is copied between them.
+/// The imported clusters and the flows between them.
 #[derive(Debug)]
 pub struct Imported {
-    /// By name.
+    /// Each cluster with its name.
     pub clusters: Vec<(String, ImportedCluster)>,
     flows: Vec<Flows>,
     copies: Vec<Copy>,
@@ -47,16 +48,17 @@ pub struct Imported {
     between: Netem,
 }
 
-/// Reads all clusters that files describe.
+/// Imports all clusters that the files describe.
 ///
 /// # Errors
-/// Everything that is wrong with the files, and with those that they name.
+/// All errors found in the files and in those they refer to.
 pub fn clusters(files: &Files<'_>, beside: Beside<'_>, answers: &Answers) -> Result<Imported, Vec<ImportError>> {
     let errors = match read(files, beside, answers, true) {
         Ok(imported) => return Ok(imported),
         Err(errors) => errors,
     };
-    // What scripts and tasks come to rests on guesses. Where that is no cluster, the options that they spell out may still be one.
+    // Interpreting scripts and tasks involves guesses. If it yields no valid cluster, their literal properties still
+    // may.
     let has_steps = !files.deployments.is_empty()
         || files.brokers.iter().chain(files.ensembles).any(|file| setup::is_script(file) || jinja::is_template(file.1));
     let Some(mut imported) = has_steps.then(|| read(files, beside, answers, false).ok()).flatten() else {
@@ -72,10 +74,10 @@ pub fn clusters(files: &Files<'_>, beside: Beside<'_>, answers: &Answers) -> Res
     Ok(imported)
 }
 
-/// The same; `follows` is whether scripts and tasks are followed step by step.
+/// Like `clusters`. Scripts and tasks are interpreted only if `follows` is set.
 fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool) -> Result<Imported, Vec<ImportError>> {
     let mut findings = Findings::default();
-    // What was copied from a page of Markdown has its fence.
+    // Text copied from a Markdown page may still have its code fence.
     let descriptions: Vec<(&str, Cow<'_, str>)> =
         files.descriptions.iter().map(|(file, text)| (*file, as_description(file, text, &mut findings))).collect();
     let descriptions: Vec<File<'_>> = descriptions.iter().map(|(file, text)| (*file, &**text)).collect();
@@ -90,12 +92,12 @@ fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool)
     let is_lonely = deployed.is_none() && files.brokers.is_empty() && files.descriptions.is_empty() && !are_several;
     if let Some((file, _)) = files.deployments.first().filter(|_| is_lonely) {
         let is_playbook = files.deployments.iter().any(|(_, text)| ansible_files::is_playbook(text));
-        let what = "no task that is here writes a `server.properties`: name the inventory and the templates too";
+        let what = "no task in these files writes a `server.properties`: also pass the inventory and the templates";
         findings.error(Place { file, line: 1 }, if is_playbook { what } else { describe::EXPECTED });
         return Err(findings.errors);
     }
     for (file, text) in files.descriptions.iter().filter(|_| deployed.is_some()) {
-        let other = || (1, "the cluster is that of the inventory or the templates".to_owned());
+        let other = || (1, "the cluster comes from the inventory or the templates".to_owned());
         let (line, why) = node::documents(text).err().map_or_else(other, |(at, why)| (at.line, why));
         findings.assume(Place { file, line }, format!("skipping this file: {why}"));
     }
@@ -113,7 +115,7 @@ fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool)
             ensemble.push(Source::new(&broker.file, broker.end, own));
         }
         folders::join(&brokers, &mut ensemble, &mut findings);
-        // Of clusters without files MirrorMaker's own says enough.
+        // A MirrorMaker file alone is enough to describe its clusters.
         let has_none = brokers.is_empty() && are_several;
         let groups =
             if has_none { Vec::new() } else { separate::clusters(brokers, ensemble, are_several, &mut findings) };
@@ -128,12 +130,12 @@ fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool)
             nodes.any(|node| node.elsewhere.values().any(|read| *read == project::normal(file)))
         };
         for (file, _) in others.iter().filter(|(file, _)| !is_read(file)) {
-            findings.not_imported(Place { file, line: 1 }, "this file: the cluster is that of the Terraform files");
+            findings.not_imported(Place { file, line: 1 }, "this file: the cluster comes from the Terraform files");
         }
         Read { groups, ..Read::default() }
     } else {
         let own = [files.brokers, files.ensembles].concat();
-        // A few values that change others say too little to be known by themselves.
+        // A small override file cannot be recognised as Helm values on its own.
         let has_values = files.descriptions.iter().any(|(_, text)| is_values_of_known_chart(text));
         let changes = files.deployments.iter().filter(|(file, _)| has_values && is_yaml(file));
         let descriptions: Vec<File<'_>> = files.descriptions.iter().chain(changes).copied().collect();
@@ -146,7 +148,7 @@ fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool)
         true => Err(findings.errors),
         false => assemble(groups, copiers, files.descriptions.is_empty(), answers, findings),
     };
-    // Files that were put together are told apart again.
+    // Map positions in concatenated files back to the original files.
     match &mut imported {
         Ok(Imported { clusters, findings, .. }) => {
             let refusals = clusters.iter_mut().flat_map(|(_, cluster)| &mut cluster.refusals);
@@ -164,7 +166,7 @@ fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool)
     imported
 }
 
-/// A text without the fence that it has from a page, or what a script starts.
+/// Returns the text without a Markdown code fence or, for a script, the description of what it starts.
 fn as_description<'a>(file: &str, text: &'a str, findings: &mut Findings) -> Cow<'a, str> {
     if terraform::is_terraform(file) {
         return Cow::Borrowed(text);
@@ -192,7 +194,7 @@ fn sources(files: &[File<'_>], findings: &mut Findings) -> Vec<Source> {
     files.iter().map(|(file, text)| Source::read(file, text, findings)).collect()
 }
 
-/// Makes clusters of groups, and finds out between which of them something is copied.
+/// Builds a cluster from each group and resolves the flows between them.
 fn assemble(
     groups: Vec<Group>,
     copiers: Vec<Copier>,
@@ -213,7 +215,7 @@ fn assemble(
                 continue;
             }
         };
-        // Kafka ships one as an example, in the folder of its brokers' configuration.
+        // Kafka ships an example file in its `config` directory.
         let is_shipped = source.file.ends_with("connect-mirror-maker.properties") && own.len() == 1;
         if has_own_files && is_shipped && parts.is_empty() && !mirror_maker::names_any(&source, &own) {
             findings.assume(source.place("clusters"), "skipping this file: none of its clusters matches the brokers");
@@ -229,9 +231,10 @@ fn assemble(
         findings.left_out(found);
     }
     if has_own_files && !flows.is_empty() {
-        // Each broker that has a file is meant.
+        // Every broker file that was passed must belong to one of the clusters.
         for broker in own.iter().flat_map(|(_, group)| &group.brokers) {
-            let what = "no cluster's `bootstrap.servers` names this broker, nor one with the same `zookeeper.connect`";
+            let what =
+                "no cluster's `bootstrap.servers` refers to this broker, or to one with the same `zookeeper.connect`";
             findings.error(broker.place("listeners"), what);
         }
     }
@@ -241,7 +244,7 @@ fn assemble(
     }
     let copies = others.into_iter().filter_map(|other| other.between(&parts, &mut findings)).collect();
     let (mut clusters, mut errors) = (Vec::new(), Vec::new());
-    // What was found so far is said with the first cluster.
+    // The findings so far are reported with the first cluster.
     let mut so_far = Some(findings);
     for (name, group) in parts {
         match import(group.brokers, &group.ensemble, answers, so_far.take().unwrap_or_default()) {
@@ -258,10 +261,10 @@ fn assemble(
 }
 
 impl Imported {
-    /// All clusters in one world, each with load of its own, and what has to be said about them, a line each.
+    /// Returns one scenario with all clusters, each with its own workload, and the remarks to print, one per line.
     ///
     /// # Errors
-    /// What MirrorMaker's own file asks for and cannot be done.
+    /// The MirrorMaker file requests a flow that cannot work.
     pub fn scenario(self, name: &str) -> Result<(Scenario, Vec<String>), Vec<ImportError>> {
         let Self { clusters, flows, copies, mut findings, between } = self;
         if let [(_, cluster)] = &clusters[..] {
@@ -271,7 +274,7 @@ impl Imported {
         for (cluster_name, cluster) in &clusters {
             said.extend(cluster.remarks());
             let mut part = cluster.scenario(name);
-            // Whoever says nothing of racks stands apart from the others at least.
+            // A cluster without racks still gets a site of its own.
             if part.topology.sites.len() == 1 && part.topology.host(cluster_name).is_none() {
                 part.topology.sites[0].clone_from(cluster_name);
             }
@@ -279,7 +282,7 @@ impl Imported {
         }
         let mut scenario = Scenario::joined(parts, &between);
         for flows in &flows {
-            // A file may be named, and mounted into a container as well.
+            // A file may be both passed explicitly and mounted into a container.
             for mirror in flows.mirrors(&mut scenario, &mut findings) {
                 if !scenario.mirrors.iter().any(|known| (known.from, known.to) == (mirror.from, mirror.to)) {
                     scenario.mirrors.push(mirror);
@@ -298,7 +301,7 @@ impl Imported {
         said.insert(0, format!("the files describe {} clusters: {}{copied}", names.len(), names.join(", ")));
         said.extend(findings.remarks());
         scenario.add_not_simulated(findings.not_simulated.into_iter().map(|found| found.what));
-        // What holds for several clusters is said once.
+        // Remarks that apply to several clusters are printed once.
         let mut once = BTreeSet::new();
         said.retain(|remark| once.insert(remark.clone()));
         Ok((scenario, said))

@@ -1,9 +1,9 @@
-//! Files that describe several clusters, and files that make one together.
+//! Tests for files that describe several clusters, and for several files that describe one.
 
 use super::{Answers, Files, clusters};
 use crate::scenario::Scenario;
 
-/// The scenario of compose files or others that describe clusters, of which the first is what the others lie beside.
+/// Imports cluster descriptions as a scenario. The files in `beside` are next to the first one.
 fn read(files: &[(&str, &str)], beside: &[(&str, &str)]) -> Result<(Scenario, Vec<String>), Vec<String>> {
     let found = |name: &str| {
         let name = name.trim_start_matches("x/").trim_start_matches("./");
@@ -17,7 +17,7 @@ fn read(files: &[(&str, &str)], beside: &[(&str, &str)]) -> Result<(Scenario, Ve
     Ok((scenario, remarks))
 }
 
-/// Each cluster with its sites and brokers, and what is copied.
+/// Summarises each cluster with its site and brokers, and the flows.
 fn shape(scenario: &Scenario) -> String {
     let one = |id| {
         let seen = scenario.seen_from(id);
@@ -62,7 +62,7 @@ fn a_command_names_its_file_in_a_folder() {
 }
 
 #[test]
-fn what_is_copied_is_enough_to_begin_with() {
+fn a_mirror_maker_resource_alone_is_enough() {
     let text = "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaMirrorMaker2\nmetadata: {name: m}\nspec:\n  clusters:\n  - {alias: A, \
                 bootstrapServers: 'a:9092'}\n  - {alias: B, bootstrapServers: 'b:9092'}\n  mirrors:\n  - {sourceCluster: A, targetCluster: B}\n";
     let (scenario, _) = read(&[("mm2.yaml", text)], &[]).unwrap();
@@ -70,7 +70,7 @@ fn what_is_copied_is_enough_to_begin_with() {
 }
 
 #[test]
-fn a_file_may_bring_its_fence_from_a_page() {
+fn a_markdown_code_fence_is_ignored() {
     let command = "    command: [\n      'sh', '-c', 'exec /etc/confluent/docker/run'\n    ]\n";
     let text = format!("```yaml\nservices:\n  ui:\n    image: some/ui\n{command}{}```\n", side("east", 1));
     let (scenario, _) = read(&[("compose.yml", &text)], &[]).unwrap();
@@ -91,7 +91,7 @@ fn brokers_with_ensembles_of_their_own_are_clusters_of_their_own() {
     };
     let (scenario, remarks) = read(&[("c.yaml", &format!("{both}{}{}", worker("west"), worker("east")))], &[]).unwrap();
     assert!(shape(&scenario).ends_with(" | east-west west-east"), "{}", shape(&scenario));
-    said(&remarks, "c.yaml:6: `connect-west` copies everything from east to west, as MirrorMaker 2 does");
+    said(&remarks, "c.yaml:6: simulating `connect-west` as a MirrorMaker 2 flow of all topics from east to west");
 }
 
 #[test]
@@ -108,7 +108,7 @@ fn mirror_makers_own_file_may_be_mounted_or_named() {
                here->there.enabled = true\nreplication.factor = 1\n";
     let (scenario, _) = read(&[("c.yaml", &file)], &[("mm2.properties", mm2)]).unwrap();
     assert_eq!(shape(&scenario), "here in here: 1@kafka-a; there in there: 1@kafka-b | here-there");
-    // What a file asks for that nobody has named is left out where it cannot be done.
+    // An impossible flow is skipped if its file was not passed explicitly.
     let (scenario, remarks) =
         read(&[("c.yaml", &file)], &[("mm2.properties", &mm2.replace("factor = 1", "factor = 2"))]).unwrap();
     assert!(scenario.mirrors.is_empty());
@@ -150,7 +150,7 @@ fn the_files_of_a_project_are_put_together_as_docker_does_it() {
     let change =
         "services:\n  kafka:\n    environment:\n      KAFKA_CFG_NUM_PARTITIONS: 5\n      KAFKA_CFG_BROKER_ID: 7\n";
     let lie = [("common/kafka.yml", common), ("docker-compose.override.yml", change)];
-    // Docker looks for the second file itself where one is named, and takes those that are named otherwise.
+    // Docker finds the override file itself unless the files are given explicitly.
     let alone = read(&[("x/docker-compose.yml", base)], &lie).unwrap();
     let named = read(&[("x/docker-compose.override.yml", change), ("x/docker-compose.yml", base)], &lie).unwrap();
     said(&alone.1, "`docker-compose.override.yml` in the same directory is merged in");

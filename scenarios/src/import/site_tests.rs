@@ -1,4 +1,4 @@
-//! Sites that are made of racks: their names, and the latency between them.
+//! Tests for sites derived from racks: their names and the latency between them.
 
 use models::time::Span;
 

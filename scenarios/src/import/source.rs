@@ -1,4 +1,4 @@
-//! One process's configuration, wherever it was written.
+//! One process's configuration, from any kind of file.
 
 use std::collections::BTreeMap;
 
@@ -11,39 +11,39 @@ use super::scheduling::Site;
 use super::variables::{Variables, fill};
 use super::{Findings, Place, jinja, written};
 
-/// Options of one process in the order written.
+/// The properties of one process, in the order written.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Source {
-    /// The file that they stand in.
+    /// The file that contains the properties.
     pub(super) file: String,
-    /// The machine that the process has to itself: a container's name. `None` for files that lie anywhere.
+    /// The process's own host, such as a container name. `None` for plain files.
     pub(super) machine: Option<String>,
     /// The site in which the deployment runs the process.
     pub(super) site: Option<Site>,
     /// Machine and site of the ZooKeeper servers that have this configuration.
     pub(super) server_sites: Vec<(String, Site)>,
-    /// Whether the release that runs caps `min.insync.replicas` at the replication factor.
+    /// Whether the Kafka version caps `min.insync.replicas` at the replication factor.
     pub(super) caps_min_isr: bool,
-    /// Whether whoever starts such processes says how many there are, so that this one stands for no other.
+    /// Whether the deployment fixes the number of processes, so that this source must not be duplicated.
     pub(super) is_counted: bool,
-    /// Whether what sets up a broker sets up a ZooKeeper server on the same machine.
+    /// Whether the broker's set-up also installs a ZooKeeper server on the same host.
     pub(super) is_beside_server: bool,
-    /// The release of Kafka that runs with it, as far as it is known.
+    /// The Kafka version, if known.
     pub(super) release: Option<Named>,
-    /// The same of ZooKeeper.
+    /// The ZooKeeper version, if known.
     pub(super) zookeeper: Option<ZooKeeperRelease>,
     pub(super) properties: Vec<Property>,
-    /// By option: the file that its line is of, where several files make the configuration.
+    /// The file of each property, if the configuration comes from several files.
     pub(super) elsewhere: BTreeMap<String, String>,
     pub(super) known: Known,
-    /// Whether it is made of a template for ZooKeeper that lists no servers, whatever fills it in.
+    /// Whether it comes from a ZooKeeper template that lists no servers, whatever its variables are.
     pub(super) is_standalone: bool,
-    /// The last line, which stands for what is missing.
+    /// The last line, where missing properties are reported.
     pub(super) end: usize,
 }
 
 impl Source {
-    /// A properties file.
+    /// Parses a properties file.
     pub(super) fn read(file: &str, text: &str, findings: &mut Findings) -> Self {
         let (mut properties, errors) = properties::read(file, &written::as_file(text));
         findings.errors.extend(errors);
@@ -51,7 +51,7 @@ impl Source {
             let what = format_args!("only the first {} options that a script writes are read", written::MOST);
             findings.limit(Place { file, line: last.line }, what);
         }
-        // Loops and conditions of a template, and options whose very name it fills in.
+        // Drop a template's loops and conditions, and properties whose name is a placeholder.
         properties.retain(|property| !["{{", "{%", "<%", "${"].iter().any(|mark| property.key.contains(mark)));
         for property in properties.iter_mut().filter(|property| property.value.contains(":-")) {
             property.value = fill(&property.value, &Variables::new());
@@ -66,14 +66,14 @@ impl Source {
             }
         }
         let is_standalone = jinja::is_template(text) && !text.contains("server.");
-        // Conditions of a template and commands of a script decide which lines count.
+        // In a template or script, conditions and commands determine which lines apply.
         let is_plain =
             !text.contains("{%") && !text.contains("<%") && !text.contains("{{") && !written::is_script(text);
         let known = if is_plain { Known::Wholly } else { Known::Roughly };
         Self { is_standalone, known, ..Self::new(file, text.lines().count().max(1), properties) }
     }
 
-    /// Options that stand in some other file; what is missing is missing on line `end`.
+    /// Creates a source from properties embedded in `file`. Missing properties are reported at line `end`.
     pub(super) fn new(file: &str, end: usize, properties: Vec<Property>) -> Self {
         Self {
             file: file.to_owned(),
@@ -93,7 +93,7 @@ impl Source {
         }
     }
 
-    /// Each option once, with the value that counts: the last one, as in Java.
+    /// Returns each property once, with its last value, as in Java.
     pub(super) fn options(&self) -> impl Iterator<Item = &Property> {
         let later = |index: usize, key: &str| self.properties[index + 1..].iter().any(|property| property.key == key);
         self.properties
@@ -103,24 +103,24 @@ impl Source {
             .map(|(_, property)| property)
     }
 
-    /// The option of that name.
+    /// Returns the named property.
     pub(super) fn option(&self, key: &str) -> Option<&Property> {
         self.properties.iter().rev().find(|property| property.key == key)
     }
 
-    /// Its value, if it has one that is no placeholder.
+    /// Returns the property's value, unless it is empty or a placeholder.
     pub(super) fn value(&self, key: &str) -> Option<&str> {
         self.option(key).map(|property| property.value.trim()).filter(|value| !value.is_empty() && !is_open(value))
     }
 
-    /// Where the option stands, or would.
+    /// Returns the property's position, or the last line if it is not set.
     pub(super) fn place(&self, key: &str) -> Place<'_> {
         let file = self.elsewhere.get(key).unwrap_or(&self.file);
         Place { file, line: self.option(key).map_or(self.end, |property| property.line) }
     }
 }
 
-/// Marks between which deployment tools put what they fill in.
+/// Placeholder delimiters of deployment tools.
 const PLACEHOLDERS: &[(&str, &str)] = &[
     ("${", "}"),
     ("{{", "}}"),
@@ -134,20 +134,20 @@ const PLACEHOLDERS: &[(&str, &str)] = &[
     ("<", ">"),
 ];
 
-/// Whether a value, or part of it, is left to whoever deploys the file: `${ID}`, `{{ id }}`, `<%= id %>`, `$ID`, `<id>`.
+/// Whether a value contains a placeholder: `${ID}`, `{{ id }}`, `<%= id %>`, `$ID`, `<id>`.
 pub(super) fn is_open(value: &str) -> bool {
     let marked = |(begin, end): &(&str, &str)| {
         let inner = value.split_once(begin).and_then(|(_, rest)| rest.trim_start_matches(begin).split_once(end));
         inner.is_some_and(|(inner, _)| inner.chars().any(|c| c.is_ascii_alphabetic()))
     };
     let variable = |(_, rest): (&str, &str)| rest.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');
-    // `[your host]`, which is neither a list nor an address of IPv6.
+    // `[your host]`, which is neither a list nor an IPv6 address.
     let bracketed = value.split_once('[').and_then(|(_, rest)| rest.split_once(']')).map(|(inner, _)| inner);
     let is_asked = |inner: &str| !inner.contains([':', ',']) && inner.contains(|c: char| c.is_alphabetic() || c == '?');
     bracketed.is_some_and(is_asked) || PLACEHOLDERS.iter().any(marked) || value.split_once('$').is_some_and(variable)
 }
 
-/// A value with the variables that its placeholders name, whatever marks stand around them: `@@NAME@@`, `{{ NAME }}`, `${NAME}`.
+/// Substitutes variables for placeholders in any syntax: `@@NAME@@`, `{{ NAME }}`, `${NAME}`.
 pub(super) fn with_variables(value: &str, variables: &Variables) -> String {
     let mut text = value.to_owned();
     for (begin, end) in PLACEHOLDERS.iter().filter(|(begin, _)| !begin.starts_with('$')) {
@@ -164,7 +164,7 @@ pub(super) fn with_variables(value: &str, variables: &Variables) -> String {
     fill(&text, variables)
 }
 
-/// The parts of a list. Commas of what a deployment fills in are none of the list's: `{{ hosts | join(',') }}`.
+/// Splits a list at its commas, except those inside placeholders such as `{{ hosts | join(',') }}`.
 pub(super) fn parts(list: &str) -> impl Iterator<Item = &str> {
     let mut depth = 0usize;
     list.split(move |c| {
@@ -177,7 +177,7 @@ pub(super) fn parts(list: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-/// The same of a value that has to be a number: a word in capitals stands for one.
+/// Like `is_open` for a numeric value, where an upper-case word is a placeholder too.
 pub(super) fn is_open_number(value: &str) -> bool {
     let value = value.trim();
     is_open(value) || value.len() > 1 && value.chars().all(|c| c.is_ascii_uppercase() || matches!(c, '_' | '-'))

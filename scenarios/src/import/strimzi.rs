@@ -40,7 +40,7 @@ pub(super) fn without_pools<'a, 'd>(documents: &'a [Document<'d>]) -> Option<&'a
     first.filter(|_| !documents.iter().any(|document| is_pool(&document.node)))
 }
 
-/// The clusters of all resources. `documents` are all that are known.
+/// Returns the clusters of all `Kafka` resources in `documents`.
 pub(super) fn read(documents: &[Document<'_>], fields: &Fields, findings: &mut Findings) -> Vec<Group> {
     let mut groups: Vec<Group> = Vec::new();
     for document in documents.iter().filter(|document| is_kafka(&document.node)) {
@@ -49,7 +49,7 @@ pub(super) fn read(documents: &[Document<'_>], fields: &Fields, findings: &mut F
         if groups.iter().any(|group| group.called == called) {
             let place = Place { file: document.file, line: document.node.at.line };
             let message =
-                format!("another `Kafka` resource is called `{name}` too: name one of them, with its node pools");
+                format!("another `Kafka` resource is called `{name}` too: pass only one of them, with its node pools");
             findings.error(place, message);
             continue;
         }
@@ -58,12 +58,12 @@ pub(super) fn read(documents: &[Document<'_>], fields: &Fields, findings: &mut F
     groups
 }
 
-/// Whether a document says what is copied between clusters.
+/// Whether a document is a `KafkaMirrorMaker2` resource.
 pub(super) fn is_copier(document: &Node) -> bool {
     document.text("kind") == Some("KafkaMirrorMaker2")
 }
 
-/// What `KafkaMirrorMaker2` resources copy, in the words of MirrorMaker's own file.
+/// Converts `KafkaMirrorMaker2` resources to MirrorMaker properties.
 pub(super) fn copiers(documents: &[Document<'_>], fields: &Fields) -> Vec<Copier> {
     let resources = documents.iter().filter(|document| is_copier(&document.node));
     resources.inspect(|document| mark_copier(&document.node, fields)).map(copier).collect()
@@ -110,7 +110,7 @@ fn copier(Document { file, node }: &Document<'_>) -> Copier {
         Some(Value::List(items)) => &items[..],
         _ => &[],
     };
-    // Clusters stand in a list of their own, or, in newer versions, where they are meant.
+    // Clusters have their own list or, in newer API versions, are defined inline.
     list("clusters").iter().for_each(|one| drop(cluster(one, &mut properties)));
     let sources: Vec<Option<String>> =
         list("mirrors").iter().map(|mirror| mirror.get("source").map(|one| cluster(one, &mut properties))).collect();
@@ -155,7 +155,7 @@ fn resource(
     let inline = inline.map(|pool| Pool::new(file, fields.text(pool, &["name"]).unwrap_or("kafka"), pool, fields));
     let own = documents.iter().filter(|document| node_pools::belongs_to(&document.node, resource));
     let mut pools: Vec<Pool<'_>> = inline.chain(own.map(|pool| Pool::of_resource(pool, fields))).collect();
-    // The operator numbers the nodes through all pools, in the order of their names.
+    // The operator numbers nodes across all pools, in the order of the pools' names.
     pools.sort_by_key(|pool| pool.name);
     let zookeeper = zookeeper(document, spec, &pools, fields, findings);
     if pools.is_empty() {
@@ -263,10 +263,9 @@ fn why_no_pools(name: &str, documents: &[Document<'_>]) -> String {
             "no `KafkaNodePool` belongs to the cluster `{name}`: those here have the label `strimzi.io/cluster: {other}`, \
              and no cluster has that name"
         ),
-        None => {
-            "the resource has neither `spec.zookeeper` nor a `KafkaNodePool`: name the file with its node pools too"
-                .to_owned()
-        }
+        None => "the resource has neither `spec.zookeeper` nor a `KafkaNodePool`: also pass the file with its node \
+             pools"
+            .to_owned(),
     }
 }
 
@@ -274,7 +273,7 @@ fn property(key: &str, value: String, line: usize) -> Property {
     Property { line, key: key.to_owned(), value }
 }
 
-/// The entries of `config`.
+/// Returns the entries of `config`.
 fn options(node: &Node) -> Vec<Property> {
     let entries = node.get("config").map_or(&[][..], Node::entries);
     let option = |(key, node): &(crate::yaml::node::Key, Node)| {

@@ -1,4 +1,5 @@
-//! One task of Ansible on its machines: its items, its condition, its arguments, and what its module does to variables and files.
+//! Evaluates one Ansible task on its hosts: its loop, its condition, its arguments, and its module's effect on
+//! variables and files.
 
 use minijinja::Value;
 use minijinja::value::ValueKind;
@@ -11,13 +12,13 @@ use super::setup::{Origin, Text, paths, shell};
 use super::{Kind, jinja};
 use crate::yaml::node::Node;
 
-/// The argument that has no name: the command of `shell`, the file of `include`.
+/// Key of the free-form argument, such as the command of `shell` or the file of `include`.
 pub(super) const FREE: &str = "";
-/// Most items of a loop.
+/// Maximum number of items in a loop.
 const MAX_ITEMS: usize = 256;
 /// Modules that run commands.
 const COMMANDS: &[&str] = &["shell", "command", "raw", "script"];
-/// Other modules that are looked at. The last of them are not followed, and that is said.
+/// Other relevant modules. The last ones are reported but not evaluated.
 const OTHERS: &[&str] = &[
     "set_fact",
     "include_vars",
@@ -37,7 +38,7 @@ pub(super) struct Task<'a> {
     pub(super) node: &'a Node,
 }
 
-/// Which of these modules a task calls, by whatever collection, and what it gives it.
+/// Returns which of these modules a task calls, in any collection, and its arguments.
 pub(super) fn module<'a>(task: &'a Node, names: &[&'static str]) -> Option<(&'static str, &'a Node)> {
     task.entries().iter().find_map(|(key, given)| {
         let name = key.name.rsplit('.').next()?;
@@ -45,18 +46,18 @@ pub(super) fn module<'a>(task: &'a Node, names: &[&'static str]) -> Option<(&'st
     })
 }
 
-/// The module of a task, if it is one that may change what servers run with.
+/// Returns the task's module, if it can affect a server's configuration.
 pub(super) fn followed(task: &Node) -> Option<(&'static str, &Node)> {
     [EDITORS, COMMANDS, OTHERS].into_iter().find_map(|names| module(task, names))
 }
 
 impl Player<'_, '_> {
-    /// All that a machine knows, with the variables of a task on top.
+    /// Returns a host's variables, overridden by the task's own.
     pub(super) fn context(&self, host: &str, own: &Variables, shared: &Variables) -> Value {
         let mut all = self.deployment.variables(host, shared);
         let is_fact = |name: &String| self.loaded.facts.get(host).is_some_and(|facts| facts.contains_key(name));
         let own: Vec<(&String, &Value)> = own.iter().filter(|(name, _)| !is_fact(name)).collect();
-        // They may stand in each other.
+        // They may refer to each other.
         for _ in 0..3 {
             let context = Value::from_pairs(all.clone());
             all.extend(
@@ -67,7 +68,7 @@ impl Player<'_, '_> {
         Value::from_pairs(all)
     }
 
-    /// Whether the condition of a task holds, if anybody knows before it runs.
+    /// Evaluates a task's `when`. Returns `None` if the result is only known at run time.
     pub(super) fn holds(&self, task: &Task<'_>, context: &Value) -> Option<bool> {
         let mut conditions = Vec::new();
         task.node.get("when").into_iter().for_each(|when| when.scalars(&mut conditions));
@@ -76,7 +77,7 @@ impl Player<'_, '_> {
             let expression = self.deployment.environment.compile_expression(&condition).ok()?;
             let is_open = |name: &String| {
                 let value = context.get_attr(name).unwrap_or_default();
-                // Facts and what other tasks register are there on the machine. Other variables may be missing on purpose.
+                // Facts and registered results exist only at run time. Other variables may be undefined on purpose.
                 let may_lack = condition.contains("defined") || condition.contains("default");
                 value.is_undefined() && (!may_lack || name.starts_with("ansible_"))
                     || value.as_str().is_some_and(jinja::is_template)
@@ -88,7 +89,7 @@ impl Player<'_, '_> {
         if all.contains(&Some(false)) { Some(false) } else { all.into_iter().try_fold(true, |_, holds| holds) }
     }
 
-    /// The variables of each round of a task; `None` if nobody knows its items.
+    /// Returns the variables of each loop iteration, or `None` if the items are unknown.
     pub(super) fn rounds(
         &self,
         task: &Task<'_>,
@@ -152,7 +153,7 @@ impl Player<'_, '_> {
         Some(items.into_iter().take(MAX_ITEMS).enumerate().map(round).collect())
     }
 
-    /// What a task gives its module: a map, or words such as `path=/etc/a line="b c"`.
+    /// Returns a task's module arguments, given as a map or as words such as `path=/etc/a line="b c"`.
     pub(super) fn arguments(&self, task: &Task<'_>, given: &Node, context: &Value) -> Arguments {
         let entries = given.entries().iter().chain(task.node.get("args").map(Node::entries).unwrap_or_default());
         let named = entries.filter_map(|(key, value)| Some((key.name.clone(), value.scalar()?.to_owned())));
@@ -218,7 +219,9 @@ impl Player<'_, '_> {
             {
                 self.machines.remark(
                     origin,
-                    format!("nothing says which file `{path}` is: what `{module}` changes there is not followed"),
+                    format!(
+                        "cannot determine which file `{path}` is; skipping the changes that `{module}` makes to it"
+                    ),
                 );
             }
             _ if paths::is_configuration(path) => {
@@ -230,7 +233,7 @@ impl Player<'_, '_> {
         }
     }
 
-    /// Tasks that change a file which no task has put there change the template that is named.
+    /// Installs the given templates, so that edits to a file that no task has created apply to them.
     fn stand_in(&mut self, Call { host, context, .. }: &Call<'_>) {
         let of_broker = self.deployment.template(host, self.files.brokers);
         for (kind, template) in [(Kind::Broker, of_broker), (Kind::Ensemble, self.files.ensembles.first())] {
@@ -246,7 +249,7 @@ impl Player<'_, '_> {
         self.is_stale = true;
     }
 
-    /// `template` and `copy`.
+    /// Evaluates `template` and `copy`.
     fn put(&mut self, call: &Call<'_>, arguments: &Arguments) {
         let Call { task: Task { origin, .. }, scope, host, module, context, .. } = call;
         let (from, to) = (arguments.get(&["src"]).unwrap_or_default(), arguments.path());
@@ -273,7 +276,7 @@ impl Player<'_, '_> {
         self.machines.write(host, &to, text.unwrap_or_else(Text::unknown), origin);
     }
 
-    /// `shell` and its like.
+    /// Evaluates `shell` and similar modules.
     fn command(&mut self, call: &Call<'_>, arguments: &Arguments) {
         let Call { task: Task { origin, .. }, scope, host, module, given, context } = call;
         let whole = given.scalar().map(|text| self.deployment.text(text, context));
@@ -297,7 +300,7 @@ impl Player<'_, '_> {
     }
 }
 
-/// One round of a task on one machine.
+/// One iteration of a task on one host.
 struct Call<'a> {
     task: &'a Task<'a>,
     scope: &'a Scope,
@@ -307,7 +310,7 @@ struct Call<'a> {
     context: Value,
 }
 
-/// Names and values of `a=1 b="2 3" c={{ d }}`. The first word without a name is [`FREE`].
+/// Parses `a=1 b="2 3" c={{ d }}` into names and values. The first unnamed word gets the key [`FREE`].
 fn split(text: &str) -> Vec<(String, String)> {
     let (mut words, mut quote, mut depth) = (vec![String::new()], None, 0_usize);
     let mut chars = text.chars().peekable();

@@ -1,4 +1,4 @@
-//! Terraform files, as far as literal values, local values and variable defaults determine them.
+//! Evaluates Terraform files, using literal values, local values and variable defaults only.
 
 use std::collections::BTreeMap;
 
@@ -11,16 +11,16 @@ use super::project::{beside_of, normal};
 use super::{Beside, Findings, Place};
 use crate::yaml::node::{Key, Node, Position, Value};
 
-/// Largest file in bytes.
+/// Maximum file size in bytes.
 const MAX_FILE: usize = 2 << 20;
-/// Deepest nesting of expressions and references together. The parser has the same limit for expressions alone.
+/// Maximum combined nesting depth of expressions and references. The parser has the same limit for expressions alone.
 const MAX_DEPTH: usize = 64;
-/// Most bytes that all evaluated values may have. Values that refer to each other can grow exponentially.
+/// Maximum total size of evaluated values in bytes. Values that refer to each other can grow exponentially.
 const MAX_BYTES: usize = 8 << 20;
-/// Bytes that a value counts for besides its text.
+/// Overhead in bytes that is counted for each value.
 const VALUE_BYTES: usize = 64;
 
-/// Whether a file is Terraform's, by its name.
+/// Whether a file has a Terraform extension.
 pub fn is_terraform(file: &str) -> bool {
     [".tf", ".tfvars", ".tofu"].iter().any(|end| file.to_ascii_lowercase().ends_with(end))
 }
@@ -38,7 +38,7 @@ impl File {
     /// Parses a file, or reports why that fails.
     pub(super) fn parse(name: &str, text: &str, findings: &mut Findings) -> Option<Self> {
         if text.len() > MAX_FILE {
-            let message = format!("the file has {} bytes; a Terraform file may have {MAX_FILE}", text.len());
+            let message = format!("the file has {} bytes; the limit for a Terraform file is {MAX_FILE}", text.len());
             findings.error(Place { file: name, line: 1 }, message);
             return None;
         }

@@ -15,7 +15,7 @@ fn import(brokers: &[&str], zoo: &str) -> Result<ImportedCluster, Vec<ImportErro
     cluster(&files, ("zoo.cfg", zoo))
 }
 
-/// The one cluster, or the first of several, that files describe.
+/// Imports the descriptions and returns the first cluster.
 pub(super) fn descriptions(
     descriptions: &[File<'_>],
     beside: Beside<'_>,
@@ -57,7 +57,7 @@ fn a_cluster_without_racks_gets_faults_that_need_no_wan() {
     assert_eq!(scenario.cluster.zookeeper.config.tick_time, 3000);
 }
 
-/// Files of brokers, a `zoo.cfg`, and the errors that follow.
+/// Broker files, a `zoo.cfg`, and the expected errors.
 const BAD_FILES: &[(&[&str], &str, &[&str])] = &[
     (
         &["broker.id=1\n# c\nnum.replica.fetchers=many\nzookeeper.connect=zk1"],
@@ -71,7 +71,7 @@ const BAD_FILES: &[(&[&str], &str, &[&str])] = &[
             "b1:2: `replica.socket.timeout.ms` is 30000; it must be at least `replica.fetch.wait.max.ms`, 30001: Kafka does not start",
         ],
     ),
-    (&[BROKER, BROKER], ZOO, &["b2:1: `broker.id` 1 is that of b1 too"]),
+    (&[BROKER, BROKER], ZOO, &["b2:1: `broker.id` 1 is also used by b1"]),
     (
         &["broker.id.generation.enable=false\nzookeeper.connect=zk1\n"],
         ZOO,
@@ -90,7 +90,7 @@ const BAD_FILES: &[(&[&str], &str, &[&str])] = &[
     (
         &["broker.id=1\nzookeeper.connect=a,b\n"],
         ZOO,
-        &["b1:2: `zookeeper.connect` names `a`, `b`, but the servers of zoo.cfg are `zk1`"],
+        &["b1:2: `zookeeper.connect` lists `a`, `b`, but the servers in zoo.cfg are `zk1`"],
     ),
     (
         &[BROKER, "broker.id=2\nbroker.rack=a\nzookeeper.connect=zk1\n"],
@@ -100,7 +100,7 @@ const BAD_FILES: &[(&[&str], &str, &[&str])] = &[
     (
         &["broker.id=1\nlisteners=A://a:1\ninter.broker.listener.name=B\nzookeeper.connect=zk1\n"],
         ZOO,
-        &["b1:3: `inter.broker.listener.name`: `B` is none of `listeners`: A"],
+        &["b1:3: `inter.broker.listener.name`: `B` is not among `listeners`: A"],
     ),
     (
         &["broker.id=1\ninter.broker.protocol.version=4.0\nzookeeper.connect=zk1\n"],
@@ -151,7 +151,7 @@ fn what_is_wrong_is_reported_with_file_and_line() {
 }
 
 #[test]
-fn a_slip_in_an_option_that_kafka_would_ignore_is_pointed_at() {
+fn a_misspelt_property_is_reported() {
     let broker = format!("{BROKER}replica.lag.time.ms=1\nreplica.lag.tim.max.ms=1\nforceSync=no\n");
     let imported = import(&[&broker], &format!("{ZOO}forceSync=no\nclientPort=2181\n")).unwrap();
     let listed: Vec<String> = imported.not_modelled.iter().map(ToString::to_string).collect();
@@ -166,7 +166,7 @@ fn a_slip_in_an_option_that_kafka_would_ignore_is_pointed_at() {
     assert!(!imported.cluster.zookeeper.config.force_sync.0);
 }
 
-/// Hosts of brokers by id, hosts of servers by sid, and the servers that the first broker knows.
+/// Summarises the brokers' hosts by id, the servers' hosts by sid, and the servers that the first broker connects to.
 pub(super) fn shape(imported: &ImportedCluster) -> String {
     let host = |host| imported.topology.host_name(host);
     let brokers = imported.cluster.kafka.brokers.iter().map(|b| format!("{}@{}", b.id, host(b.host)));
@@ -189,8 +189,8 @@ pub(super) fn about_files(imported: &ImportedCluster) -> Vec<String> {
 const THREE: &str = "tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir=/d\nclientPort=2181\n\
                      server.1=zk1:2888:3888\nserver.2=zk2:2888:3888\nserver.3=zk3:2888:3888\n";
 
-/// What Kafka and ZooKeeper start with: a broker's file in which `#` is its number, how many there are, a `zoo.cfg`, the cluster,
-/// and what is assumed.
+/// Valid configurations: a broker file in which `#` is the broker's number, the broker count, a `zoo.cfg`, the expected
+/// cluster and the expected assumptions.
 const ACCEPTED: &[(&str, usize, &str, &str, &[&str])] = &[
     (
         "broker.id=#\nlisteners=EXTERNAL://0.0.0.0:909#,INTERNAL://0.0.0.0:9092\n\
@@ -221,9 +221,8 @@ const ACCEPTED: &[(&str, usize, &str, &str, &[&str])] = &[
         2,
         "initLimit=5\nsyncLimit=2\ndataDir=/d\nserver.1=192.0.2.11:2888:3888\nserver.2=192.0.2.12:2888:3888\n",
         "1@kafka1 2@kafka2 | 1@192.0.2.11 2@192.0.2.12 | 1 2",
-        &[
-            "b1:3: `zk1`, `zk2` of `zookeeper.connect` and `192.0.2.11`, `192.0.2.12` of zoo.cfg are the same, in this order",
-        ],
+        &["b1:3: `zk1`, `zk2` in `zookeeper.connect` and `192.0.2.11`, `192.0.2.12` in zoo.cfg are the same \
+             hosts, in this order"],
     ),
     (
         "broker.id=#\nlisteners=PLAINTEXT://kafka#:9092\nzookeeper.connect=zk1:2182\n",
@@ -239,7 +238,7 @@ const ACCEPTED: &[(&str, usize, &str, &str, &[&str])] = &[
         "1@kafka1 2@kafka2 3@kafka3 | 1@zk1 2@zk2 3@zk3 | 1 2 3",
         &[
             "b1:3: there are 3 brokers, to match the replication factor (change with --brokers)",
-            "b1:2: no listener names a host; the brokers' hosts are called `kafka1`, `kafka2`, `kafka3`",
+            "b1:2: no listener specifies a host; the brokers' hosts are called `kafka1`, `kafka2`, `kafka3`",
         ],
     ),
     (
@@ -257,7 +256,7 @@ const ACCEPTED: &[(&str, usize, &str, &str, &[&str])] = &[
         &[
             "b1:1: there are 2 brokers, one per ZooKeeper server (change with --brokers)",
             "b1:3: `zookeeper` resolves to all 2 ZooKeeper servers",
-            "b1:2: no listener names a host; the brokers' hosts are called `kafka1`, `kafka2`",
+            "b1:2: no listener specifies a host; the brokers' hosts are called `kafka1`, `kafka2`",
             "zoo.cfg:4: the ZooKeeper servers are numbered from 1 to 2 in the order of their ids",
         ],
     ),
@@ -266,12 +265,12 @@ const ACCEPTED: &[(&str, usize, &str, &str, &[&str])] = &[
         3,
         THREE,
         "1@zk1 2@zk2 3@zk3 | 1@zk1 2@zk2 3@zk3 | 1",
-        &["b1:2: each broker runs on the machine of a ZooKeeper server, in the order of their ids"],
+        &["b1:2: each broker shares a host with a ZooKeeper server, in the order of their ids"],
     ),
 ];
 
 #[test]
-fn what_kafka_and_zookeeper_start_with_is_taken() {
+fn valid_configurations_are_imported() {
     for (broker, count, zoo, expected, assumed) in ACCEPTED {
         let texts: Vec<String> = (1..=*count).map(|number| broker.replace('#', &number.to_string())).collect();
         let texts: Vec<&str> = texts.iter().map(String::as_str).collect();
@@ -301,7 +300,7 @@ fn an_old_protocol_brings_the_defaults_of_its_time() {
 }
 
 #[test]
-fn slips_and_differences_are_told_before_all_else_and_each_option_once() {
+fn typos_and_differences_are_reported_first_and_once() {
     let broker = |id: u8, more: &str| {
         format!(
             "broker.id={id}\nlisteners=PLAINTEXT://kafka{id}:9092\nzookeeper.connect=zk1\nnum.network.threads=8\n{more}"
@@ -313,7 +312,7 @@ fn slips_and_differences_are_told_before_all_else_and_each_option_once() {
         about_files(&imported),
         [
             "b1:5: `min.insync.replica` is not modelled; did you mean `min.insync.replicas`?",
-            "brokers differ in `min.insync.replicas`: 1 at broker 1; 2 at broker 2",
+            "brokers differ in `min.insync.replicas`: 1 on broker 1; 2 on broker 2",
             "assumed: topics have one replica, from `default.replication.factor` (change with --replication-factor)",
             WITHOUT_DEFECTS,
             "Ignored (not simulated): num.network.threads",
@@ -322,7 +321,7 @@ fn slips_and_differences_are_told_before_all_else_and_each_option_once() {
 }
 
 #[test]
-fn one_file_stands_for_brokers_beside_each_zookeeper_server() {
+fn one_file_yields_a_broker_per_zookeeper_server() {
     let broker = "broker.id.generation.enable=true\noffsets.topic.replication.factor=3\nlisteners=PLAINTEXT://zk2:6667\n\
                   zookeeper.connect=zk1,zk2,zk3\n";
     assert_eq!(shape(&import(&[broker], THREE).unwrap()), "1001@zk2 1002@zk1 1003@zk3 | 1@zk1 2@zk2 3@zk3 | 1 2 3");
@@ -374,7 +373,7 @@ fn sites_are_what_was_asked_for() {
 }
 
 #[test]
-fn files_are_known_by_what_they_say() {
+fn file_kinds_are_detected_from_their_content() {
     for (file, text, expected) in [
         ("server.properties", BROKER, Some(Kind::Broker)),
         ("zookeeper.properties", ZOO, Some(Kind::Ensemble)),
@@ -421,7 +420,7 @@ fn a_wrong_port_costs_a_broker_one_server_and_not_all() {
     };
     let imported = read("a:2181,b:2281").unwrap();
     assert!(
-        imported.remarks().iter().any(|it| it.contains("finds the other servers only")),
+        imported.remarks().iter().any(|it| it.contains("can reach only the other servers")),
         "{:?}",
         imported.remarks()
     );
@@ -446,9 +445,9 @@ fn an_ensemble_at_localhost_stands_with_its_brokers_and_is_spread_as_they_are() 
 }
 
 #[test]
-fn brokers_below_different_paths_of_zookeeper_are_told_of() {
+fn different_chroots_are_reported() {
     let is_told =
-        |other: &str| import(&[BROKER, other], ZOO).unwrap().remarks().concat().contains("has the path `/kafka`");
+        |other: &str| import(&[BROKER, other], ZOO).unwrap().remarks().concat().contains("chroot is `/kafka`");
     assert!(is_told("broker.id=2\nzookeeper.connect=zk1:2181/kafka\n"));
     assert!(!is_told("broker.id=2\nzookeeper.connect=zk1:2181\n"));
 }
@@ -472,13 +471,13 @@ fn the_only_server_is_where_brokers_look_for_it() {
 }
 
 #[test]
-fn who_dials_every_interface_finds_zookeeper_at_home() {
+fn a_wildcard_zookeeper_address_means_localhost() {
     let imported = import(&["broker.id=1\nzookeeper.connect=0.0.0.0:2181\n"], "dataDir=/d\n").unwrap();
     assert_eq!(imported.topology.hosts.len(), 1);
 }
 
 #[test]
-fn a_hierarchical_quorum_is_said_to_be_a_plain_one() {
+fn a_hierarchical_quorum_is_reported_as_a_plain_majority() {
     let remarks = import(&[BROKER], &format!("{ZOO}group.1=1\n")).unwrap().remarks().concat();
-    assert!(remarks.contains("zoo.cfg:3: a majority of all ZooKeeper servers is a quorum"), "{remarks}");
+    assert!(remarks.contains("zoo.cfg:3: any majority of the ZooKeeper servers is a quorum"), "{remarks}");
 }

@@ -1,21 +1,21 @@
-//! Variables of compose files, and the files that hold them.
+//! Variable expansion in Compose files, and env file parsing.
 
 use std::collections::BTreeMap;
 
 /// Variables by name.
 pub(super) type Variables = BTreeMap<String, String>;
 
-/// The variables of a container by name; each comes with its line.
+/// Returns a container's variables by name, without their line numbers.
 pub(super) fn of(environment: &[(String, String, usize)]) -> Variables {
     environment.iter().map(|(name, value, _)| (name.clone(), value.clone())).collect()
 }
 
-/// How deep a default may hold further variables.
+/// Maximum nesting depth of variables in default values.
 const MAX_DEPTH: usize = 8;
-/// How much longer a text may become by its variables. Those of a shell may hold each other twice, and so on.
+/// Maximum growth of a text through expansion. Shell variables that refer to each other can grow exponentially.
 const MAX_GROWTH: usize = 100_000;
 
-/// An env file: `NAME=value` on each line, the value perhaps in quotes.
+/// Parses an env file: one `NAME=value` per line, with optional quotes.
 pub(super) fn read(text: &str) -> impl Iterator<Item = (String, String)> {
     text.trim_start_matches('\u{feff}').split(['\n', '\r']).filter_map(|line| {
         let line = line.trim();
@@ -34,8 +34,8 @@ pub(super) fn unquoted(value: &str) -> String {
     value.split(" #").next().unwrap_or_default().trim_end().to_owned()
 }
 
-/// The text with its variables filled in, as compose does it: `$NAME`, `${NAME}`, `${NAME:-default}`, `${NAME:+other}`, and `$$`
-/// for a dollar sign. Those that nobody sets stay placeholders.
+/// Expands variables as Compose does: `$NAME`, `${NAME}`, `${NAME:-default}`, `${NAME:+other}`, and `$$` for a dollar
+/// sign. Undefined variables remain placeholders.
 pub(super) fn fill(text: &str, variables: &Variables) -> String {
     fill_to(text, variables, 0)
 }
@@ -78,12 +78,12 @@ fn fill_to(text: &str, variables: &Variables, depth: usize) -> String {
     filled + rest
 }
 
-/// A placeholder, which is known as such wherever it ends up.
+/// Writes a placeholder in a form that later stages recognise.
 fn write(filled: &mut String, name: &str) {
     filled.extend(if name.is_empty() { ["$", "", ""] } else { ["${", name, "}"] });
 }
 
-/// At the position of each brace that opens, the position of the one that closes it; 0 elsewhere.
+/// Returns, at the index of each opening brace, the index of its closing brace, and 0 elsewhere.
 fn closings(text: &str) -> Vec<usize> {
     let (mut closings, mut open) = (vec![0; text.len()], Vec::new());
     for (at, byte) in text.bytes().enumerate() {

@@ -1,11 +1,12 @@
-//! Files of a folder that configure the same node in several ways, of which one runs: `server.sasl.properties` beside `server.properties`.
+//! Alternative configurations of the same node in one directory, such as `server.sasl.properties` next to
+//! `server.properties`.
 
 use super::kraft::{is_kraft, roles};
 use super::several::File;
 use super::source::Source;
 use super::{Findings, Kind, kind};
 
-/// Which of a folder's files are left out, by name, each with the one that counts: that with the shortest name.
+/// Returns the files to skip, each with the file that is used instead: the one with the shortest name.
 pub fn variants(files: &[File<'_>]) -> Vec<(String, String)> {
     let brokers = files.iter().filter(|(name, text)| kind(name, text) == Some(Kind::Broker));
     let mut nodes: Vec<Source> =
@@ -18,7 +19,7 @@ pub fn variants(files: &[File<'_>]) -> Vec<(String, String)> {
             None => runs.push(node),
         }
     }
-    // Kafka ships one file for a node that is broker and controller, and two for nodes that are one of both.
+    // Kafka ships one file for a combined node and two for dedicated nodes.
     let is_alone = |node: &&Source| is_kraft(node) && roles(node) != (true, true);
     let both = runs.iter().find(|node| left_out.iter().any(|(_, other)| *other == node.file) && !is_alone(node));
     if let Some(both) = both.filter(|both| is_kraft(both)) {

@@ -15,7 +15,7 @@ pub(super) enum Named {
     Tiebreaker(String),
 }
 
-/// Returns what the name of each voter says. `topology` holds the brokers' hosts only.
+/// Returns the site that each voter's name indicates. `topology` holds the brokers' hosts only.
 pub(super) fn read(voters: &[String], topology: &Topology) -> Vec<Option<Named>> {
     if topology.sites.len() < 2 {
         return voters.iter().map(|_| None).collect();

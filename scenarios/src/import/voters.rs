@@ -1,4 +1,4 @@
-//! Who the controllers of a cluster in KRaft mode are.
+//! Determines the controllers of a KRaft cluster.
 
 use super::address::Endpoint;
 use super::brokers::{BrokerFile, Id};
@@ -9,19 +9,20 @@ use super::{Findings, Place};
 
 const VOTERS: &str = "controller.quorum.voters";
 const BOOTSTRAP: &str = "controller.quorum.bootstrap.servers";
-/// Of `controller.listener.names`, where nobody names one.
+/// Default port of the controller listener.
 const PORT: u16 = 9093;
 
-/// What the files say of the controllers.
+/// The controllers as the files specify them.
 pub(super) enum Voters {
     /// `controller.quorum.voters` lists them.
     Listed(Vec<Server>),
-    /// They are known to each other by where some of them are reached.
+    /// Only the addresses of some are known, from `controller.quorum.bootstrap.servers`.
     Reached(Vec<Server>),
 }
 
 impl Voters {
-    /// Reads them, and gives each of them a node: those whose ids a deployment fills in are the ones that no file is for.
+    /// Reads the voters and matches each to a node. Nodes whose id is a placeholder take the ids of voters without a
+    /// file.
     pub(super) fn read(nodes: &mut Vec<BrokerFile>, findings: &mut Findings) -> Self {
         if let Some((node, text)) = nodes.iter().find_map(|node| Some((node, listed(&node.source)?))) {
             let place = node.source.place(VOTERS);
@@ -51,21 +52,21 @@ impl Voters {
                 ),
                 None => findings.error(
                     node.source.place(VOTERS),
-                    format!("neither `{VOTERS}` nor `{BOOTSTRAP}` is set: Kafka does not start without"),
+                    format!("neither `{VOTERS}` nor `{BOOTSTRAP}` is set; Kafka requires one of them"),
                 ),
             }
         }
         Self::Reached(Vec::new())
     }
 
-    /// Whether the quorum is one whose voters can change: nobody lists them, and there is where to ask.
+    /// Whether the quorum is dynamic: it has bootstrap servers and no static voter list.
     pub(super) fn can_change(nodes: &[Source]) -> bool {
         let has = |key: &str| nodes.iter().any(|node| node.option(key).is_some_and(|it| !it.value.trim().is_empty()));
         has(BOOTSTRAP) && !has(VOTERS)
     }
 
-    /// Whom of them nodes ask for the leader, by the names that `controller.quorum.bootstrap.servers` gives. `None` if that is everybody, or
-    /// if a name is nobody's, such as that of a service before them.
+    /// Returns the ids of the controllers in `controller.quorum.bootstrap.servers`. Returns `None` if that is all of
+    /// them, or if a name matches no controller, as that of a service does.
     pub(super) fn bootstrap(&self, controllers: &[Server]) -> Option<Vec<i32>> {
         let Self::Reached(reached) = self else { return None };
         let is_known = |server: &Server| controllers.iter().any(|controller| controller.host == server.host);
@@ -74,13 +75,13 @@ impl Voters {
         (reached.iter().all(is_known) && !asked.is_empty() && asked.len() < controllers.len()).then_some(asked)
     }
 
-    /// Those that are known by their ids.
+    /// Returns the statically listed voters.
     pub(super) fn listed(&self) -> &[Server] {
         if let Self::Listed(voters) = self { voters } else { &[] }
     }
 
-    /// The controllers: those that are listed, or else those that have files, or else those that are reached. `brokers` have their ids;
-    /// `alone` are the controllers that are none.
+    /// Returns the controllers: the listed voters, or else the nodes with files, or else the bootstrap servers.
+    /// `brokers` already have their ids; `alone` are the dedicated controllers.
     pub(super) fn controllers(
         &self,
         brokers: &[BrokerFile],
@@ -104,7 +105,7 @@ impl Voters {
                 server.id = next() as u64;
             }
             if let Some(first) = reached.first() {
-                let text = format!("the controllers are the {} of `{BOOTSTRAP}`", reached.len());
+                let text = format!("the controllers are the servers in `{BOOTSTRAP}` ({} in all)", reached.len());
                 findings.assume(first.place(), text);
             }
             return reached;
@@ -121,7 +122,7 @@ impl Voters {
     }
 }
 
-/// A voter by the name of its machine, where it has one: others may reach it by a longer one.
+/// Gives a voter its machine's name, if known. The voter list may use a longer name.
 fn on_its_machine(voter: &Server, alone: &[BrokerFile]) -> Server {
     let own = alone.iter().find(|file| file.id == Id::Given(voter.id as i32));
     let Some(BrokerFile { source, .. }) = own else { return voter.clone() };
@@ -133,7 +134,7 @@ fn located(voter: Server, source: &Source) -> Server {
     Server { site: source.site.clone(), rack: source.value("broker.rack").map(str::to_owned), ..voter }
 }
 
-/// The list of voters, unless the deployment fills it in. Its `@`s are no marks of a placeholder.
+/// Returns the voter list, unless it contains a placeholder. Its `@` signs are not placeholder delimiters.
 pub(super) fn listed(source: &Source) -> Option<&str> {
     let list = source.option(VOTERS).map(|property| property.value.trim()).filter(|list| !list.is_empty())?;
     let is_number = |id: &str| !id.is_empty() && id.bytes().all(|byte| byte.is_ascii_digit());
@@ -148,7 +149,7 @@ fn entries(list: &str) -> impl Iterator<Item = &str> {
     list.split(',').map(str::trim).filter(|entry| !entry.is_empty())
 }
 
-/// `id@host:port`.
+/// Parses `id@host:port`.
 fn voter(entry: &str, place: Place<'_>, findings: &mut Findings) -> Option<Server> {
     let parts = entry.split_once('@').and_then(|(id, address)| {
         let id = id.trim().parse().ok().filter(|id| (0..=32_767).contains(id))?;
@@ -165,16 +166,17 @@ fn server(id: i32, host: String, place: Place<'_>) -> Server {
     Server { id: id as u64, host, file: place.file.to_owned(), line: place.line, ..Server::default() }
 }
 
-/// Finds the node of each voter. Where controllers are brokers too, voters without a file are like those that have one.
+/// Matches each voter to a node. In a cluster of combined nodes, voters without a file copy an existing node.
 fn introduce(voters: &[Server], nodes: &mut Vec<BrokerFile>, place: Place<'_>, findings: &mut Findings) {
     let ids = || voters.iter().map(|voter| voter.id.to_string()).collect::<Vec<_>>().join(", ");
     for node in nodes.iter() {
         let (Id::Given(id), (_, controls)) = (node.id, roles(&node.source)) else { continue };
         let votes = voters.iter().any(|voter| voter.id == id as u64);
         let wrong = match (controls, votes) {
-            (true, false) => format!("is a controller's, and none of `{VOTERS}`: {}; list it there", ids()),
+            (true, false) => format!("is a controller but is not in `{VOTERS}`: {}; add it there", ids()),
             (false, true) => format!(
-                "is one of `{VOTERS}`, and its node is no controller; add that to its `process.roles`, or take it from the voters"
+                "is in `{VOTERS}`, but the node is not a controller; add that role to `process.roles` or remove \
+                 the node from the voters"
             ),
             _ => continue,
         };

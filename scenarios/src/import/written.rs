@@ -1,14 +1,14 @@
-//! Options that a script writes into a configuration before the server starts: by `echo`, a here-document, or `sed`.
+//! Extracts the properties that a script writes to a configuration file with `echo`, a here-document or `sed`.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use super::variables::{self, Variables};
 
-/// Most options of a script.
+/// Maximum number of properties per script.
 pub(super) const MOST: usize = 1_000;
 
-/// Options of ZooKeeper, whose names have no dots.
+/// ZooKeeper properties, whose names have no dots.
 const OF_ZOOKEEPER: &[&str] = &["tickTime", "initLimit", "syncLimit", "clientPort", "dataDir"];
 
 /// Whether a text is a script.
@@ -16,17 +16,17 @@ pub(super) fn is_script(text: &str) -> bool {
     text.starts_with("#!")
 }
 
-/// Whether an option is one of ZooKeeper, where one script writes its file and that of the broker.
+/// Whether a property belongs to ZooKeeper. Used when one script writes both files.
 pub(super) fn is_of_zookeeper(key: &str) -> bool {
     OF_ZOOKEEPER.contains(&key) || key.strip_prefix("server.").is_some_and(|id| id.parse::<u64>().is_ok())
 }
 
-/// The variables that a script sets once, and to plain text.
+/// Returns the variables that a script sets exactly once, to a literal.
 fn constants(script: &str) -> Variables {
     let is_plain = |value: &String| !value.is_empty() && !value.contains(['$', '`', '(', ' ', ';']);
     let mut values: BTreeMap<String, Option<String>> = BTreeMap::new();
     for (name, value) in variables::read(script).take(MOST) {
-        // `ID+=1`, `let ID=ID+1` and `[ -z "$ID" ] && ID=1` make a variable of it.
+        // `ID+=1`, `let ID=ID+1` and `[ -z "$ID" ] && ID=1` make it non-constant.
         let own = name.rsplit([' ', '(']).next().unwrap_or_default().trim_end_matches('+');
         let value = Some(value).filter(|value| own == name && is_plain(value));
         values.entry(own.to_owned()).and_modify(|known| *known = None).or_insert(value);
@@ -34,7 +34,8 @@ fn constants(script: &str) -> Variables {
     values.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
 }
 
-/// The file that a script writes, each option on the line that writes it; a text that is no script itself.
+/// Returns the file that a script writes, with each property on the line that writes it. Other text is returned
+/// unchanged.
 pub(super) fn as_file(text: &str) -> Cow<'_, str> {
     if !is_script(text) {
         return Cow::Borrowed(text);
@@ -52,12 +53,13 @@ pub(super) fn as_file(text: &str) -> Cow<'_, str> {
     if file.is_empty() { Cow::Borrowed(text) } else { Cow::Owned(file) }
 }
 
-/// Names and values in the order written.
+/// Returns the names and values in the order written.
 pub(super) fn options(script: &str) -> Vec<(String, String)> {
     find(script).into_iter().map(|(_, key, value)| (key, value)).collect()
 }
 
-/// The same with the place of each. An option is known by the dots in its name, which no variable of a shell has.
+/// Returns each property with its offset. Properties are recognised by their dots, which shell variables cannot
+/// contain.
 fn find(script: &str) -> Vec<(usize, String, String)> {
     let mut all = Vec::new();
     for (at, _) in script.match_indices('=') {
@@ -77,12 +79,12 @@ fn find(script: &str) -> Vec<(usize, String, String)> {
         }
         let value = match before.chars().next_back() {
             None | Some('\n') => before_closing_quote(after.lines().next().unwrap_or_default()),
-            // The other end of a word in quotes, or of what `sed` puts in.
+            // The closing quote, or the closing delimiter of a `sed` replacement.
             Some(mark @ ('"' | '\'' | '/' | '|' | ',' | '@' | '+' | '~' | '%')) => up_to(after, mark),
             Some(c) if c.is_whitespace() => after.split_whitespace().next().unwrap_or_default(),
             Some(_) => continue,
         };
-        // What `sed` looks for, and not what it puts there.
+        // This is `sed`'s search pattern, not its replacement.
         if value.trim().ends_with(".*") {
             continue;
         }
@@ -94,7 +96,7 @@ fn find(script: &str) -> Vec<(usize, String, String)> {
     all
 }
 
-/// The last line of `echo "..." > FILE` without what follows the text.
+/// Strips the closing quote and redirection from the last line of `echo "..." > FILE`.
 fn before_closing_quote(line: &str) -> &str {
     let closes = |(at, quote): &(usize, &str)| {
         line[at + 1..].trim_start().starts_with(['>', '|']) && line.find(quote) == Some(*at)
@@ -108,13 +110,14 @@ fn is_option(key: &str) -> bool {
     (has_dot || is_plain) && key.starts_with(|c: char| c.is_ascii_lowercase())
 }
 
-/// Whether a setting is an argument such as `--config retention.ms=1`: of a topic, or read elsewhere.
+/// Whether a setting is a tool's argument such as `--config retention.ms=1`, which belongs to a topic or is read
+/// elsewhere.
 fn is_of_tool(before: &str) -> bool {
     let line = before.rsplit('\n').next().unwrap_or_default();
     line.split_whitespace().next_back().is_some_and(|word| word.starts_with("--"))
 }
 
-/// The text before a mark that no `\` takes its meaning from.
+/// Returns the text before the first unescaped `mark`.
 fn up_to(text: &str, mark: char) -> &str {
     let line = text.lines().next().unwrap_or_default();
     let ends = line.match_indices(mark).find(|(at, _)| !line[..*at].ends_with('\\'));

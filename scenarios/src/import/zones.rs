@@ -20,7 +20,7 @@ pub(super) fn region(rack: &str) -> Option<String> {
     let is_direction = |word: &str| !word.is_empty() && without_directions(word).is_empty();
     let labelled = |word: &str, prefix: &str| word.strip_prefix(prefix).is_some_and(is_label);
     match words[..] {
-        // AWS zone ids such as `use1-az2`, and names that say what they are.
+        // AWS zone ids such as `use1-az2`, and names that contain `az` or `zone`.
         [ref region @ .., zone] if labelled(zone, "az") || labelled(zone, "zone") => Some(region.join("-")),
         [ref region @ .., "az" | "zone", zone] if is_label(zone) => Some(region.join("-")),
         // Google Cloud: `europe-west1-b`.

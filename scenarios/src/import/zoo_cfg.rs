@@ -1,4 +1,4 @@
-//! `zoo.cfg`, as `QuorumPeerConfig.parseProperties` reads it.
+//! Parses `zoo.cfg` the way `QuorumPeerConfig.parseProperties` does.
 
 use models::id::Sid;
 use models::options::OptionError;
@@ -12,21 +12,21 @@ use super::source::{Source, is_open_number};
 use super::{Findings, Place, accepted};
 use crate::not_simulated::{NotSimulated, OBSERVERS};
 
-/// What the files of an ensemble say.
+/// The parsed files of an ensemble.
 pub(super) struct ZooCfg {
-    /// What a server is called: in KRaft mode controllers stand in their place.
+    /// The noun for a server in messages: "controller" in KRaft mode.
     pub(super) called: &'static str,
     pub(super) file: String,
     pub(super) config: ZooKeeperConfig,
-    /// How many servers have settings of their own.
+    /// Number of servers that have their own file.
     pub(super) files: usize,
-    /// By ascending sid.
+    /// Servers in ascending order of sid.
     pub(super) servers: Vec<Server>,
-    /// `clientPort` and `secureClientPort`; none if no file names one.
+    /// `clientPort` and `secureClientPort`. Empty if no file sets them.
     pub(super) client_ports: Vec<u16>,
-    /// Whether there is a file, and neither it nor the template that it was made of lists servers.
+    /// Whether a file exists and neither it nor its template lists servers.
     pub(super) is_standalone: bool,
-    /// Whether a server could not be read: what refers to it is no error then.
+    /// Whether a `server.N` line was invalid. Follow-up errors are suppressed then.
     pub(super) is_damaged: bool,
     /// Machine and site of the servers that a deployment places.
     sites: Vec<(String, Site)>,
@@ -36,15 +36,15 @@ pub(super) struct ZooCfg {
 pub(super) struct Server {
     /// `N` of `server.N`.
     pub(super) id: u64,
-    /// In lower case; empty for "every interface", as which a server's own file may name it.
+    /// Lower-case host name. Empty for the wildcard address, which a server may use for itself.
     pub(super) host: String,
-    /// What follows `;` in its line.
+    /// The client port after `;` in the `server.N` line.
     pub(super) client_port: Option<u16>,
     /// The site in which the deployment runs a controller.
     pub(super) site: Option<Site>,
     /// `broker.rack` of a controller.
     pub(super) rack: Option<String>,
-    /// Where it is named.
+    /// File and line of its declaration.
     pub(super) file: String,
     pub(super) line: usize,
 }
@@ -55,7 +55,7 @@ impl Server {
     }
 }
 
-/// Of `QuorumPeerConfig`, where the sample file that most people start from has 2000.
+/// The default in `QuorumPeerConfig`. The sample file that most people start from has 2000.
 const DEFAULT_TICK_TIME: u32 = 3000;
 
 impl ZooCfg {
@@ -95,7 +95,7 @@ impl ZooCfg {
         zoo
     }
 
-    /// Controllers of KRaft mode, wherever servers of an ensemble would be asked for.
+    /// Wraps KRaft controllers so that they can be used in place of ZooKeeper servers.
     pub(super) fn of_controllers(controllers: &[Server]) -> Self {
         Self {
             called: "controller",
@@ -123,17 +123,18 @@ impl ZooCfg {
         server.site.as_ref().or_else(|| self.sites.iter().find(|(machine, _)| is_it(machine)).map(|(_, site)| site))
     }
 
-    /// Without any file, the settings are those of `zoo_sample.cfg`.
+    /// Uses the settings of `zoo_sample.cfg`, for imports without a ZooKeeper file.
     pub(super) fn assume_sample(&mut self, broker: &Source, findings: &mut Findings) {
         self.config.tick_time = ZooKeeperConfig::default().tick_time;
         let ZooKeeperConfig { tick_time, init_limit, sync_limit, .. } = self.config;
         let text = format!(
-            "no zoo.cfg is given; using tickTime {tick_time}, initLimit {init_limit}, syncLimit {sync_limit} from zoo_sample.cfg"
+            "no zoo.cfg was given; using tickTime {tick_time}, initLimit {init_limit}, syncLimit {sync_limit} \
+             from zoo_sample.cfg"
         );
         findings.assume(broker.place("zookeeper.connect"), text);
     }
 
-    /// The servers' numbers: their own, as far as the model can have them.
+    /// Returns the servers' ids, renumbered if they do not fit the model's range.
     pub(super) fn sids(&self, findings: &mut Findings) -> Vec<Sid> {
         let own: Option<Vec<Sid>> =
             self.servers.iter().map(|s| u8::try_from(s.id).ok().filter(|id| *id > 0).map(Sid)).collect();
@@ -149,7 +150,7 @@ impl ZooCfg {
         })
     }
 
-    /// The checks of `QuorumPeerConfig`, which names the limits only for ensembles of two or more.
+    /// Applies the checks of `QuorumPeerConfig`, which requires the limits only for two or more servers.
     fn check(&self, source: &Source, findings: &mut Findings) {
         let limits: &[&str] = if self.servers.len() > 1 { &["initLimit", "syncLimit"] } else { &[] };
         for key in ["dataDir"].iter().chain(limits).filter(|key| source.option(key).is_none()) {
@@ -176,7 +177,7 @@ impl ZooCfg {
     fn option(&mut self, property: &Property, place: Place<'_>, findings: &mut Findings) {
         let (key, value) = (property.key.as_str(), property.value.trim());
         match key {
-            // Where the data lies is of no consequence to the model. The file of `dynamicConfigFile` is read beside this one.
+            // Data locations do not affect the model. The `dynamicConfigFile` is read as a separate file.
             "dataDir" | "dataLogDir" | "dynamicConfigFile" | "clientPortAddress" | "secureClientPortAddress" => {}
             "peerType" if value.eq_ignore_ascii_case("observer") => {
                 findings.assume(place, "this is an observer's file; using its settings for all ZooKeeper servers");
@@ -202,7 +203,7 @@ impl ZooCfg {
         }
     }
 
-    /// `server.N=host:port:port[:role][;[address:]port]`; several addresses are separated by `|`.
+    /// Parses `server.N=host:port:port[:role][;[address:]port]`. Several addresses are separated by `|`.
     fn server(&mut self, id: &str, property: &Property, place: Place<'_>, findings: &mut Findings) {
         let before = findings.errors.len();
         let read = server(id, property, place, findings);
