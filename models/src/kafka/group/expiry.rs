@@ -1,4 +1,4 @@
-//! What time alone does to groups: sessions, joins, ids that nobody came back with, shares that nobody asked for.
+//! Group timeouts: sessions, joins, pending member ids and missing SyncGroup requests.
 
 use super::state::{JoinWait, Phase};
 use super::{GroupCoordinator, Host};
@@ -7,7 +7,7 @@ use crate::observation::RemovalReason;
 use crate::time::{Instant, Span};
 
 impl GroupCoordinator {
-    /// Does what is due in every group.
+    /// Handles the expired timeouts of every group.
     pub(super) fn expire(&mut self, host: &mut Host<'_, '_>) {
         let now = host.ctx.now;
         let due = self.groups.iter().filter(|(_, group)| group.next_deadline().is_some_and(|at| at <= now));
@@ -39,7 +39,8 @@ impl GroupCoordinator {
         }
     }
 
-    /// `onExpirePendingSync` (KAFKA-12890): without it a group would wait for ever for a leader whose request was lost.
+    /// `onExpirePendingSync` (KAFKA-12890): without it, a group would wait forever for a leader whose SyncGroup was
+    /// lost.
     fn expire_sync(&mut self, host: &mut Host<'_, '_>, name: &Group) {
         let now = host.ctx.now;
         let Some(group) = self.groups.get_mut(name).filter(|g| g.sync_until.is_some_and(|at| at <= now)) else {
@@ -51,7 +52,8 @@ impl GroupCoordinator {
         }
     }
 
-    /// `DelayedJoin.onComplete`, `InitialDelayedJoin.onComplete`: the initial delay is prolonged while members arrive.
+    /// `DelayedJoin.onComplete`, `InitialDelayedJoin.onComplete`: the initial delay is extended while members keep
+    /// arriving.
     fn expire_join(&mut self, host: &mut Host<'_, '_>, name: &Group) {
         let now = host.ctx.now;
         let Some(group) = self.groups.get_mut(name) else { return };

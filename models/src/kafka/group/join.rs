@@ -1,4 +1,4 @@
-//! JoinGroup and the rebalance up to the answers to it (`handleJoinGroup`, `prepareRebalance`, `onCompleteJoin`).
+//! JoinGroup and the join phase of a rebalance (`handleJoinGroup`, `prepareRebalance`, `onCompleteJoin`).
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -42,7 +42,7 @@ impl GroupCoordinator {
         let member = group.members.get_mut(&id).ok_or(refuse(ErrorCode::UnknownMemberId))?;
         let unchanged = member.strategies == join.strategies && member.subscription.topics == join.subscription.topics;
         match group.phase {
-            // The answer to its join was lost: it is given again.
+            // The JoinGroup response was lost, so send it again.
             Phase::CompletingRebalance if unchanged => answer(host, group, id, origin),
             Phase::Stable if unchanged && !leads => answer(host, group, id, origin),
             Phase::Empty => return Err(refuse(ErrorCode::UnknownMemberId)),
@@ -55,7 +55,7 @@ impl GroupCoordinator {
         Ok(())
     }
 
-    /// A newcomer is given an id to come back with, so that joins whose answers are lost leave no ghosts (KIP-394).
+    /// Gives a new member an id to rejoin with, so that lost JoinGroup responses leave no orphaned members (KIP-394).
     fn admit(&mut self, ctx: &mut Ctx<'_>, join: &JoinGroup) -> JoinRefused {
         let group = self.groups.entry(join.group.clone()).or_default();
         if !group.supports(&join.strategies) {
@@ -66,7 +66,7 @@ impl GroupCoordinator {
         JoinRefused { error: ErrorCode::MemberIdRequired, member: Some(id) }
     }
 
-    /// `maybePrepareRebalance`, `prepareRebalance`: not while one is being prepared.
+    /// `maybePrepareRebalance`, `prepareRebalance`: starts a rebalance unless one is already being prepared.
     pub(super) fn maybe_prepare(&mut self, host: &mut Host<'_, '_>, name: &Group) {
         let Some(group) = self.groups.get_mut(name) else { return };
         if matches!(group.phase, Phase::PreparingRebalance(_)) {
@@ -93,7 +93,8 @@ impl GroupCoordinator {
         observe_state(host.ctx, &self.config, name, group);
     }
 
-    /// `DelayedJoin.tryComplete`: everybody is here. The initial delay is waited out in any case.
+    /// `DelayedJoin.tryComplete`: completes the join once all members have rejoined. The initial delay always runs to
+    /// its end.
     pub(super) fn maybe_complete_join(&mut self, host: &mut Host<'_, '_>, name: &Group) {
         let complete = self.groups.get(name).is_some_and(|group| match group.phase {
             Phase::PreparingRebalance(wait) => wait.extension.is_none() && group.all_joined(),
@@ -104,7 +105,7 @@ impl GroupCoordinator {
         }
     }
 
-    /// `onCompleteJoin`: who is not here is out; the next generation begins.
+    /// `onCompleteJoin`: removes the members that did not rejoin and starts the next generation.
     pub(super) fn complete_join(&mut self, host: &mut Host<'_, '_>, name: &Group) {
         let Some(group) = self.groups.get_mut(name) else { return };
         let absent: Vec<_> =
@@ -155,7 +156,7 @@ impl Member {
     }
 }
 
-/// `addMemberAndRebalance`, as far as the member goes. The first one to come leads.
+/// The member part of `addMemberAndRebalance`. The first member to join becomes the leader.
 fn add(ctx: &Ctx<'_>, group: &mut GroupMetadata, id: MemberId, origin: Origin, join: &JoinGroup) {
     if matches!(group.phase, Phase::PreparingRebalance(_)) && group.generation == 0 {
         group.new_member_added = true;
@@ -176,7 +177,7 @@ fn add(ctx: &Ctx<'_>, group: &mut GroupMetadata, id: MemberId, origin: Origin, j
     group.members.insert(id, member);
 }
 
-/// Tells a member of the generation; the leader hears of all members.
+/// Sends a member its JoinGroup response. The leader's response lists all members.
 fn answer(host: &mut Host<'_, '_>, group: &GroupMetadata, id: MemberId, origin: Origin) {
     let (Some(strategy), Some(leader)) = (group.strategy, group.leader) else { return };
     let members = if leader == id {

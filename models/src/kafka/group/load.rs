@@ -12,7 +12,7 @@ use crate::id::{Group, Topic, TopicPartition};
 use crate::kafka::protocol::{ErrorCode, RecordBatch};
 use crate::observation::Observation;
 
-/// What the broker is to an offsets partition that it leads.
+/// The coordinator's state for an offsets partition that the broker leads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Role {
     /// Its log is being read.
@@ -24,7 +24,7 @@ pub(super) enum Role {
     },
 }
 
-/// A load under way, with what the log said when the reading began: nobody appends to it before the load is done.
+/// A load in progress, with the log's content at its start. Nothing is appended until the load completes.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Load {
     partition: u16,
@@ -39,12 +39,12 @@ struct Found {
 }
 
 impl GroupCoordinator {
-    /// The broker leads the partition: its log is read from the start to LEO, not to the high watermark.
+    /// Starts loading a partition that the broker now leads. The log is read up to the LEO, not the high watermark.
     pub(super) fn elected(&mut self, host: &mut Host<'_, '_>, partition: u16, leader_epoch: i32) {
         if !self.is_next(partition, Some(leader_epoch)) {
             return;
         }
-        // With the defect a load that is still under way stands for this one (`addLoadingPartition`).
+        // With the bug, a load still in progress replaces this one (`addLoadingPartition`).
         let loading = self.partitions.get(&partition) == Some(&Role::Loading);
         if loading && self.defects.has(Defect::UnorderedCoordinatorLoad) {
             return;
@@ -56,14 +56,14 @@ impl GroupCoordinator {
         self.loads.insert(self.last_load, Load { partition, leader_epoch, groups });
     }
 
-    /// The broker leads the partition no longer: what waits here is told to look elsewhere.
+    /// Unloads a partition that the broker no longer leads. Waiting members get NOT_COORDINATOR.
     pub(super) fn resigned(&mut self, host: &mut Host<'_, '_>, partition: u16, leader_epoch: Option<i32>) {
         if !self.is_next(partition, leader_epoch) {
             return;
         }
         let owned = match self.partitions.get(&partition) {
             Some(Role::Owned { leader_epoch }) => Some(*leader_epoch),
-            // With the defect nothing stops the load: it will own the partition when it ends.
+            // With the bug, the load is not cancelled and takes ownership of the partition when it completes.
             Some(Role::Loading) if self.defects.has(Defect::UnorderedCoordinatorLoad) => return,
             Some(Role::Loading) | None => None,
         };
@@ -75,8 +75,8 @@ impl GroupCoordinator {
         }
     }
 
-    /// `maybeUpdateCoordinatorEpoch`: whether this is news. Without it (KAFKA-10614) loads and unloads, which end in any
-    /// order, are all carried out, each whenever it is done.
+    /// `maybeUpdateCoordinatorEpoch`: returns whether the epoch is newer than the known one. Without this check
+    /// (KAFKA-10614), all loads and unloads take effect in whatever order they complete.
     fn is_next(&mut self, partition: u16, leader_epoch: Option<i32>) -> bool {
         let (Some(epoch), false) = (leader_epoch, self.defects.has(Defect::UnorderedCoordinatorLoad)) else {
             return true;
@@ -104,7 +104,7 @@ impl GroupCoordinator {
         }
     }
 
-    /// A partition's log has been read.
+    /// Completes the load of a partition.
     pub(super) fn loaded(&mut self, host: &mut Host<'_, '_>, load: u64) {
         let Some(load) = self.loads.remove(&load) else { return };
         let Load { partition, leader_epoch, groups } = load;
@@ -120,7 +120,7 @@ impl GroupCoordinator {
             offsets: groups.values().map(|found| found.offsets.len() as u32).sum(),
         });
         for (name, found) in groups {
-            // `addGroup`: what is in memory stays. In order there is nothing.
+            // `addGroup` keeps a group that is already in memory, which only happens with unordered loads.
             if self.groups.contains_key(&name) {
                 continue;
             }
@@ -136,7 +136,7 @@ impl GroupCoordinator {
     }
 }
 
-/// What a log says: of each group the last generation, of each position the last commit.
+/// Replays a log, keeping each group's last generation and last committed offsets.
 fn read(batches: &[Arc<RecordBatch>]) -> BTreeMap<Group, Found> {
     let mut groups: BTreeMap<Group, Found> = BTreeMap::new();
     for batch in batches {

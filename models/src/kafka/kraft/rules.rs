@@ -1,17 +1,17 @@
-//! What the quorum does since which release.
+//! Version-dependent behaviour of KRaft mode.
 
 use crate::defect::{Defect, Defects, System};
 use crate::kafka::config::{BrokerConfig, ConsumerConfig, ProducerConfig};
 use crate::kafka::release::{GAPS, GROUP_GAPS, STRICT_MIN_ISR, renew_client};
 use crate::release::Release;
 
-/// The releases whose KRaft mode is known, oldest first. 4.4.0 elects, registers and replicates as 4.3 does.
+/// The versions whose KRaft mode is modelled, oldest first. 4.4.0 elects, registers and replicates like 4.3.
 const RELEASES: &[&str] = &[
     "3.6.0", "3.6.1", "3.6.2", "3.7.0", "3.7.1", "3.7.2", "3.8.0", "3.8.1", "3.9.0", "3.9.1", "3.9.2", "4.0.0",
     "4.0.1", "4.0.2", "4.1.0", "4.1.1", "4.1.2", "4.2.0", "4.2.1", "4.2.2", "4.3.0", "4.3.1", "4.3.2", "4.4.0",
 ];
 
-/// Defects of these releases that have nothing to do with ZooKeeper.
+/// Known bugs of these versions that do not depend on ZooKeeper.
 const IN_KRAFT: [Defect; 8] = [
     Defect::MisroutedConnection,
     Defect::ValidationByEndAlone,
@@ -23,7 +23,7 @@ const IN_KRAFT: [Defect; 8] = [
     Defect::LostTasksForgotten,
 ];
 
-/// Defects that only KRaft mode has.
+/// Known bugs that exist only in KRaft mode.
 pub const OF_KRAFT: [Defect; 8] = [
     Defect::ConcurrentExpirations,
     Defect::LeaderResumesSameEpoch,
@@ -40,38 +40,38 @@ pub const OF_KRAFT: [Defect; 8] = [
 pub struct KraftRelease(Release);
 
 impl KraftRelease {
-    /// The release of that name; `3.9` is the last one of its line.
+    /// Parses a version; a release line such as `3.9` means its latest version.
     ///
     /// # Errors
-    /// A phrase that says what would be valid.
+    /// Returns a description of the valid values.
     pub fn parse(text: &str) -> Result<Self, String> {
         let expected = || "a release of Kafka from 3.6 to 4.4, such as 4.4 or 3.9.1".to_owned();
         Release::find(RELEASES, text).map(Self).ok_or_else(expected)
     }
 
-    /// The newest one.
+    /// Returns the newest modelled version.
     pub fn newest() -> Self {
         let newest = RELEASES.last().and_then(|name| Release::parse(name));
         Self(newest.expect("releases are listed"))
     }
 
-    /// The oldest one whose KRaft mode is known.
+    /// Returns the oldest version whose KRaft mode is modelled.
     pub fn oldest() -> Self {
         let oldest = RELEASES.first().and_then(|name| Release::parse(name));
         Self(oldest.expect("releases are listed"))
     }
 
-    /// Whether the voters of its quorum can change (KIP-853).
+    /// Returns whether it supports dynamic voter changes (KIP-853).
     pub fn changes_voters(self) -> bool {
         self.0.has("3.9.0")
     }
 
-    /// What its quorum does.
+    /// Returns its version-dependent behaviour.
     pub fn rules(self) -> Rules {
         Rules::of(self.0)
     }
 
-    /// The known defects that it has. Those of the work with ZooKeeper are not among them.
+    /// Returns its known bugs, excluding those specific to ZooKeeper mode.
     pub fn defects(self) -> Defects {
         let known = Defects::of_release(System::Kafka, self.0);
         known.iter().filter(|defect| IN_KRAFT.contains(defect) || OF_KRAFT.contains(defect)).collect()
@@ -87,7 +87,7 @@ impl KraftRelease {
         GROUP_GAPS.iter().filter_map(move |gap| gap.of(self.0))
     }
 
-    /// A broker's options with the defaults of this release.
+    /// Returns the broker defaults of this version.
     pub fn broker(self) -> BrokerConfig {
         let mut config = BrokerConfig::default();
         if self.0.has("4.0.0") {
@@ -98,7 +98,7 @@ impl KraftRelease {
         config
     }
 
-    /// A producer's options with the defaults of this release.
+    /// Returns the producer defaults of this version.
     pub fn producer(self) -> ProducerConfig {
         let mut config = ProducerConfig::default();
         renew_client(self.0, |name, value| config.set(name, value));
@@ -108,7 +108,7 @@ impl KraftRelease {
         config
     }
 
-    /// A consumer's options with the defaults of this release.
+    /// Returns the consumer defaults of this version.
     pub fn consumer(self) -> ConsumerConfig {
         let mut config = ConsumerConfig::default();
         renew_client(self.0, |name, value| config.set(name, value));
@@ -122,30 +122,30 @@ impl std::fmt::Display for KraftRelease {
     }
 }
 
-/// The rules of a release.
+/// The behaviour that differs between KRaft versions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Rules {
-    /// A leader whom too few voters fetch from resigns (KAFKA-15489).
+    /// A leader resigns if it gets no fetches from a majority of voters (KAFKA-15489).
     pub check_quorum: bool,
-    /// A leader tells again and again that it leads, not only until each voter has answered (KAFKA-16536).
+    /// A leader resends BeginQuorumEpoch periodically, not only until each voter has responded (KAFKA-16536).
     pub repeated_begin: bool,
-    /// Who hears nothing of the leader asks the others before it raises the epoch (KIP-996).
+    /// A voter that loses contact with the leader runs a pre-vote before it bumps the epoch (KIP-996).
     pub pre_vote: bool,
-    /// A voter that does not reach the leader asks others for it (KIP-853).
+    /// A voter that cannot reach the leader fetches from other nodes to discover it (KIP-853).
     pub fetch_from_any: bool,
-    /// A candidate that has lost waits for the rest of its time-out (KAFKA-18345); before, it pauses for a shorter time.
+    /// A losing candidate waits out its election timeout (KAFKA-18345). Earlier versions use a shorter backoff.
     pub full_wait: bool,
-    /// A fetch that waits for records is answered when the high watermark moves, too (KIP-1166).
+    /// A delayed fetch also completes when the high watermark advances (KIP-1166).
     pub wake_on_high_watermark: bool,
     /// A broker that refuses a produce or fetch request names the current leader (KIP-951).
     pub leader_hints: bool,
     /// Groups are served by the coordinator of KIP-848, those of the classic protocol included.
     pub coordinator_runtime: bool,
-    /// There is a feature kraft.version (KIP-853).
+    /// The kraft.version feature exists (KIP-853).
     pub knows_version: bool,
-    /// It can be raised where `controller.quorum.voters` has said who votes (KAFKA-16538).
+    /// A static quorum (`controller.quorum.voters`) can upgrade kraft.version (KAFKA-16538).
     pub upgrades_version: bool,
-    /// Controllers can join the voters by themselves (KAFKA-19078).
+    /// Controllers can join the voters automatically (KAFKA-19078).
     pub auto_join: bool,
     /// `min.insync.replicas` is capped at the replication factor, and the high watermark does not advance while the ISR is
     /// smaller than that (KAFKA-15583).
@@ -162,21 +162,24 @@ pub struct Rules {
     /// Preferred leaders are elected periodically from the controller's activation (`registerElectPreferred`). Earlier
     /// releases start the interval when a partition loses its preferred leader.
     pub periodic_leader_balance: bool,
-    /// Replicas that have left such an ISR may lead (KIP-966). A new cluster has that since 4.1.
+    /// Replicas that leave an ISR below `min.insync.replicas` stay eligible to lead (KIP-966). The default for new
+    /// clusters since 4.1.
     pub eligible_replicas: bool,
-    /// The controller looks eight times a session for brokers that are silent (KAFKA-17793); before, when the next session may be over.
+    /// The controller checks for expired sessions eight times per session timeout (KAFKA-17793). Earlier versions check
+    /// when the next session is due to expire.
     pub samples_sessions: bool,
-    /// A session outlives a broker that has stopped cleanly: its next life is refused until then (KAFKA-19047). 4.4.0 still has it.
+    /// A broker's session outlives its clean shutdown, and its next incarnation is rejected until the session expires
+    /// (KAFKA-19047). Still the case in 4.4.0.
     pub sessions_outlive_brokers: bool,
-    /// A heartbeat may take as long as lies between two, and a failed one is followed by the next at its time (KAFKA-19294). Before, it took
-    /// half a session, and pauses grew up to a whole one.
+    /// A heartbeat times out after one heartbeat interval, and a failure does not delay the next one (KAFKA-19294).
+    /// Earlier versions time out after half a session and back off for up to a whole one.
     pub steady_heartbeats: bool,
-    /// A new controller begins sessions of fenced brokers, too: whoever starts then has to wait (KAFKA-19130).
+    /// A new controller also starts sessions for fenced brokers, so one that starts then has to wait (KAFKA-19130).
     pub fenced_have_sessions: bool,
 }
 
 impl Rules {
-    /// Those of a release.
+    /// Returns the rules of a version.
     pub fn of(release: Release) -> Self {
         Self {
             check_quorum: release.has("3.7.0"),

@@ -1,4 +1,4 @@
-//! `ControllerServer`: the process of a controller that is no broker.
+//! `ControllerServer`: a dedicated controller process.
 
 use std::hash::Hash;
 use std::sync::Arc;
@@ -16,16 +16,16 @@ use crate::process::{Input, Loss, Process, TERMINATED};
 use crate::random::Random;
 use crate::world::{CONTROLLER_PORT, Ctx, In, Message, Timer};
 
-/// What a controller is made of.
+/// The configuration of a controller.
 #[derive(Clone, Debug, Hash)]
 pub struct ControllerSpec {
-    /// Its node of the quorum.
+    /// The configuration of its quorum node.
     pub raft: RaftSpec,
-    /// Its other options: those that apply to the cluster count.
+    /// Its other properties, of which only the cluster-wide ones are used.
     pub config: Arc<BrokerConfig>,
-    /// Where each broker stands. Real controllers learn it when they register.
+    /// The rack of each broker. Real controllers learn it from the registration.
     pub racks: Racks,
-    /// Which defects it has.
+    /// The enabled known bugs.
     pub defects: Defects,
 }
 
@@ -38,23 +38,23 @@ pub struct Controller {
 }
 
 impl Controller {
-    /// A controller that has never run.
+    /// Creates a controller with a freshly formatted disk.
     pub fn new(spec: ControllerSpec) -> Self {
         let raft = Raft::new(spec.raft.clone());
         Self { controller: new_controller(&spec), spec: Arc::new(spec), raft }
     }
 
-    /// Whether it takes itself for the active controller: its gauge ActiveControllerCount, read live.
+    /// Returns whether it considers itself the active controller: the live value of its ActiveControllerCount gauge.
     pub fn is_active_controller(&self) -> bool {
         self.controller.is_active()
     }
 
-    /// Its node of the quorum.
+    /// Returns its quorum node.
     pub fn raft(&self) -> &Raft {
         &self.raft
     }
 
-    /// The cluster's metadata as it knows it.
+    /// Returns its view of the cluster metadata.
     pub fn metadata(&self) -> &super::image::Image {
         self.controller.image()
     }
@@ -86,7 +86,7 @@ impl Controller {
             Input::Disk { token, result } => {
                 self.raft.on_disk(ctx, token, result);
             }
-            // Not of this process's vocabulary.
+            // Inputs that a controller does not handle.
             Input::Accepted { .. } | Input::Message { .. } | Input::Timer { .. } | Input::Datagram { .. } => {}
         }
     }
@@ -107,7 +107,7 @@ impl Controller {
             Body::Request(request) => {
                 let origin = Origin { conn, correlation };
                 if self.controller.on_request(ctx, &mut self.raft, origin, request).is_some() {
-                    // Nobody asks a controller for records.
+                    // Controllers do not serve broker APIs.
                     ctx.close(conn);
                 }
             }

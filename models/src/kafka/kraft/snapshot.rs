@@ -1,4 +1,4 @@
-//! Snapshots of the metadata log: what its records come to, in place of the records.
+//! Snapshots of the metadata log, which replace records with the state they produce.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -10,29 +10,30 @@ use super::voters::Voters;
 use crate::kafka::protocol::EpochEnd;
 use crate::time::Instant;
 
-/// What all records below some offset come to.
+/// The state produced by all records below an offset.
 #[derive(Clone, Debug)]
 pub struct Snapshot {
-    /// Its name: the epoch of the last record, and the offset after it.
+    /// The snapshot id: the epoch of the last record, and the offset after it.
     pub id: EpochEnd,
     /// The cluster's metadata.
     pub image: Image,
-    /// Who votes, with the offset of the record that says so.
+    /// The voter set and the offset of its record.
     pub(super) voters: Option<(u64, Voters)>,
     /// Digest of the records.
     pub(super) digest: u64,
-    /// When the last record was written; here when the snapshot was, since a quorum never rests for long.
+    /// Time of the last record. The model uses the snapshot time, since a quorum is never idle for long.
     pub(super) at: Instant,
 }
 
 impl Snapshot {
-    /// What `kafka-storage.sh format` leaves where voters can change: nothing but who they are. It is never sent to anybody.
+    /// Returns the bootstrap snapshot that `kafka-storage.sh format` writes for a dynamic quorum, which holds only the
+    /// voters. It is never sent to another node.
     pub(super) fn of_format() -> Self {
         let id = EpochEnd { epoch: 0, end_offset: 0 };
         Self { id, image: Image::default(), voters: None, digest: 0, at: Instant::ZERO }
     }
 
-    /// Bytes, on the disk and on the wire.
+    /// Returns the size in bytes, on disk and on the wire.
     pub(super) fn size(&self) -> u32 {
         HEADER + self.image.size()
     }
@@ -47,30 +48,30 @@ impl PartialEq for Snapshot {
 impl Eq for Snapshot {}
 
 impl Hash for Snapshot {
-    /// The digest stands for the records, and they for what they come to.
+    /// Hashes the digest in place of the records and the image.
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.id, self.digest).hash(state);
     }
 }
 
-/// When a node writes its next snapshot (`SnapshotGenerator`).
+/// Decides when a node writes its next snapshot (`SnapshotGenerator`).
 #[derive(Clone, Debug, Hash)]
 pub struct SnapshotGenerator {
     config: Arc<QuorumConfig>,
-    /// Since the last one.
+    /// Bytes committed since the last snapshot.
     bytes: u64,
     since: Instant,
-    /// Whether the node knows what was committed when it started. Nothing counts before.
+    /// Whether the node has caught up with the high watermark since it started. Earlier batches do not count.
     is_loaded: bool,
 }
 
 impl SnapshotGenerator {
-    /// That of a node which has just started.
+    /// Creates the generator of a node that has just started.
     pub fn new(config: Arc<QuorumConfig>) -> Self {
         Self { config, bytes: 0, since: Instant::ZERO, is_loaded: false }
     }
 
-    /// The node has taken a batch, of all that is committed below `high_watermark`. Returns whether it is to write a snapshot now.
+    /// Records a committed batch and returns whether a snapshot is due.
     pub fn on_commit(&mut self, batch: &Batch, high_watermark: u64, now: Instant) -> bool {
         if !self.is_loaded {
             self.is_loaded = batch.next_offset() >= high_watermark;
@@ -86,11 +87,11 @@ impl SnapshotGenerator {
         is_due
     }
 
-    /// The node has written a snapshot, or has read one.
+    /// Resets the counters after a snapshot was written or loaded.
     pub fn begin_anew(&mut self, now: Instant) {
         (self.bytes, self.since) = (0, now);
     }
 }
 
-/// The records that begin and end a snapshot, with those of the features.
+/// Size of a snapshot's header, footer and feature records.
 const HEADER: u32 = 300;

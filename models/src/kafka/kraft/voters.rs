@@ -1,4 +1,4 @@
-//! Who votes in the metadata quorum.
+//! The voters of the metadata quorum.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -7,18 +7,18 @@ use serde::{Deserialize, Serialize};
 
 use crate::id::BrokerId;
 
-/// Which disk a node of the quorum has (`directory.id` in `meta.properties`). One that takes the place of a lost disk has another id.
+/// The id of a quorum node's disk (`directory.id` in `meta.properties`). A replacement disk gets a new id.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Directory(u32);
 
 impl Directory {
-    /// Where nobody looks at directories: in a quorum of `controller.quorum.voters` (kraft.version 0). After an upgrade it is the one that a node has
-    /// then.
+    /// The placeholder used in a static quorum (`controller.quorum.voters`, kraft.version 0), which ignores directory
+    /// ids. After an upgrade it identifies the disk that the node had at that time.
     pub const ANY: Self = Self(0);
-    /// The one that a node begins with, where they count.
+    /// A node's initial directory id in a dynamic quorum.
     pub const FIRST: Self = Self(1);
 
-    /// The one that takes its place, where they count.
+    /// Returns the id of the disk that replaces this one.
     #[must_use]
     pub fn replaced(self) -> Self {
         Self(self.0 + 1)
@@ -26,7 +26,7 @@ impl Directory {
 }
 
 impl Hash for Directory {
-    /// A quorum without directories leaves the fingerprints that it left before there were any.
+    /// Hashes nothing for a static quorum, which keeps fingerprints from before directory ids existed.
     fn hash<H: Hasher>(&self, state: &mut H) {
         if *self != Self::ANY {
             state.write_u32(self.0);
@@ -43,50 +43,50 @@ pub struct Replica {
     pub directory: Directory,
 }
 
-/// The voters, by ascending id (`VoterSet`). A node that has another disk than the one listed has no vote.
+/// The voter set, sorted by id (`VoterSet`). A node whose directory id differs from the listed one is not a voter.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Voters(Arc<[Replica]>);
 
 impl Voters {
-    /// These nodes, each with this disk.
+    /// Creates a voter set of `nodes`, all with the same directory id.
     pub fn new(nodes: impl IntoIterator<Item = BrokerId>, directory: Directory) -> Self {
         nodes.into_iter().map(|node| Replica { node, directory }).collect()
     }
 
-    /// All of them.
+    /// Iterates over the voters.
     pub fn iter(&self) -> impl Iterator<Item = Replica> {
         self.0.iter().copied()
     }
 
-    /// How many there are.
+    /// Returns the number of voters.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether there is none: a node that has yet to hear of them.
+    /// Returns whether the set is empty, as on a node that has not yet learned the voters.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Whether this node votes, with this disk.
+    /// Returns whether this node and directory id is a voter.
     pub fn has(&self, replica: Replica) -> bool {
         self.0.contains(&replica)
     }
 
-    /// The voter of that id.
+    /// Returns the voter with that node id.
     pub fn of(&self, node: BrokerId) -> Option<Replica> {
         self.iter().find(|voter| voter.node == node)
     }
 }
 
 impl Voters {
-    /// The same ones and this one.
+    /// Returns the set with `replica` added.
     #[must_use]
     pub fn with(&self, replica: Replica) -> Self {
         self.iter().chain([replica]).collect()
     }
 
-    /// The same ones without this one.
+    /// Returns the set with `replica` removed.
     #[must_use]
     pub fn without(&self, replica: Replica) -> Self {
         self.iter().filter(|voter| *voter != replica).collect()
@@ -94,7 +94,7 @@ impl Voters {
 }
 
 crate::numbered! {
-    /// What somebody wants of a quorum whose voters can change.
+    /// A requested change to a dynamic quorum's voters.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(rename_all = "snake_case")]
     pub enum VoterChange {
@@ -104,45 +104,45 @@ crate::numbered! {
         Remove(Replica) = 1,
     }
 
-    /// What has become of it, or of the upgrade that makes it possible.
+    /// The outcome of a voter change or of a kraft.version upgrade.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(rename_all = "snake_case")]
     pub enum VoterChangeEnd {
         /// It is committed.
         Done = 0,
-        /// The leader has another one under way.
+        /// Another change is in progress.
         OtherUnderWay = 1,
         /// The leader has committed nothing in its epoch.
         EpochNotCommitted = 2,
-        /// All controllers vote here, for good.
+        /// The quorum is static.
         Unsupported = 3,
         /// The change before this one is not committed.
         LastNotCommitted = 4,
-        /// To be added: a controller of that id votes, if only on another disk.
+        /// Add: a voter with that node id already exists, possibly with another directory id.
         Duplicate = 5,
-        /// To be removed: it does not vote, or nobody else does.
+        /// Remove: the controller is not a voter, or is the only one.
         NotFound = 6,
-        /// To be added: it does not answer the leader.
+        /// Add: the controller does not respond to the leader.
         Unreachable = 7,
-        /// To be added: it has not caught up with this leader.
+        /// Add: the controller has not caught up with this leader.
         Lagging = 8,
-        /// It has been written, and too few of those who would vote then have it. It may be committed later.
+        /// The record was appended, but a majority of the new voters does not have it. It may be committed later.
         NotCommitted = 9,
-        /// Its leader leads no longer. It may be committed later.
+        /// The leader lost its leadership. The change may be committed later.
         LeaderGone = 10,
-        /// Nobody has led long enough to answer.
+        /// No node was leader for long enough to respond.
         NoLeader = 11,
-        /// The upgrade of kraft.version: a voter has not told this leader that it can do that.
+        /// Upgrade: a voter has not reported to this leader that it supports kraft.version 1.
         NotAllSupport = 12,
-        /// The same, of a release that says yes and does nothing.
+        /// Upgrade: this Kafka version reports success but does nothing.
         Ineffective = 13,
-        /// The same, of a release that has no such feature.
+        /// Upgrade: this Kafka version has no kraft.version feature.
         UnknownFeature = 14,
     }
 }
 
 impl VoterChange {
-    /// Who is to vote, or to vote no longer.
+    /// Returns the replica to add or remove.
     pub fn replica(self) -> Replica {
         let (Self::Add(replica) | Self::Remove(replica)) = self;
         replica
@@ -150,7 +150,7 @@ impl VoterChange {
 }
 
 impl VoterChangeEnd {
-    /// Kafka's error and the reason, for people.
+    /// Returns Kafka's error and an explanation, for display.
     pub fn reason(self) -> &'static str {
         match self {
             Self::Done => "done",

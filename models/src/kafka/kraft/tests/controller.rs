@@ -13,7 +13,7 @@ use crate::time::Span;
 const SECOND: Span = Span::from_secs(1);
 const FIRST: TopicPartition = TopicPartition { topic: Topic(0), partition: 0 };
 
-/// Three voters and four brokers with a topic of as many replicas.
+/// Builds three voters and four brokers, with a topic of replication factor 4.
 fn cluster(release: &str) -> Cluster {
     let mut cluster = Cluster::with(3, release, BrokerConfig { min_insync_replicas: 2, ..BrokerConfig::default() });
     cluster.run_for(SECOND * 10);
@@ -28,7 +28,7 @@ fn state(cluster: &Cluster) -> LeaderAndIsr {
     LeaderAndIsr::clone(&cluster.metadata().partition(FIRST).expect("it was created").state)
 }
 
-/// Partitions that a broker leads, and those in whose ISR it is.
+/// Counts the partitions that a broker leads, and those whose ISR contains it.
 fn holds(cluster: &Cluster, broker: i32) -> (usize, usize) {
     let id = BrokerId(broker);
     let count = |holds: &dyn Fn(&LeaderAndIsr) -> bool| {
@@ -43,7 +43,7 @@ fn a_silent_broker_is_fenced_after_its_session_and_another_controller_gives_a_ne
     assert_eq!((1..=4).map(|broker| holds(&cluster, broker)).collect::<Vec<_>>(), [(2, 8); 4], "leaders are spread");
     cluster.beating.remove(&1);
     cluster.run_for(SECOND * 6);
-    assert_eq!(holds(&cluster, 1), (2, 8), "its session goes on");
+    assert_eq!(holds(&cluster, 1), (2, 8), "its session is still valid");
     cluster.harness.crash(cluster.leader(), crate::process::Loss::Memory);
     cluster.run_for(SECOND * 7);
     assert_eq!(holds(&cluster, 1), (2, 8), "the new controller has just begun to wait");
@@ -53,24 +53,24 @@ fn a_silent_broker_is_fenced_after_its_session_and_another_controller_gives_a_ne
 }
 
 #[test]
-fn a_new_life_of_a_broker_waits_for_the_end_of_the_old_one() {
+fn a_new_incarnation_of_a_broker_waits_for_the_old_session_to_expire() {
     let mut cluster = cluster("3.9.0");
     let epoch =
         |cluster: &Cluster| cluster.metadata().broker(BrokerId(2)).map(|known| (known.incarnation, known.broker_epoch));
     let before = epoch(&cluster);
     cluster.beating.remove(&2);
     cluster.join(2, 2);
-    assert_eq!(epoch(&cluster), before, "the old life has a session");
+    assert_eq!(epoch(&cluster), before, "the old incarnation has a session");
     cluster.run_for(SECOND * 11);
     cluster.join(2, 2);
     cluster.run_for(SECOND * 3);
     let after = epoch(&cluster);
     assert!(after > before && after.is_some_and(|(incarnation, _)| incarnation == 2), "{before:?} {after:?}");
-    assert_eq!(holds(&cluster, 2), (0, 0), "it has to catch up before its leaders take it in");
+    assert_eq!(holds(&cluster, 2), (0, 0), "it has to catch up before it rejoins the ISRs");
 }
 
 #[test]
-fn an_isr_change_needs_the_newest_epochs_and_members_that_live() {
+fn an_isr_change_needs_the_newest_epochs_and_active_members() {
     let mut cluster = cluster("3.9.0");
     let before = state(&cluster);
     let leader = before.leader.expect("it has one");
@@ -102,7 +102,7 @@ fn an_isr_change_needs_the_newest_epochs_and_members_that_live() {
     assert_eq!(
         ask(&mut cluster, &two, alone.leader_epoch, alone.partition_epoch),
         alone,
-        "who is fenced is not taken in"
+        "a fenced broker is not added"
     );
 }
 
@@ -111,7 +111,7 @@ fn a_controller_that_cannot_commit_decides_in_its_memory_alone() {
     let mut cluster = cluster("3.6.2");
     let old = cluster.leader();
     cluster.isolate(old);
-    // All brokers are with the others.
+    // All brokers are on the majority side.
     cluster.reachable.remove(&old);
     cluster.run_for(SECOND * 30);
     let fenced = |cluster: &Cluster, voter| {
@@ -156,11 +156,11 @@ fn since_4_0_a_session_outlives_the_broker_that_has_stopped_cleanly() {
 }
 
 #[test]
-fn sessions_are_looked_at_eight_times_in_their_length_since_4_0() {
+fn sessions_are_checked_eight_times_per_timeout_since_4_0() {
     for release in ["3.9.0", "4.0.0"] {
         let mut cluster = cluster(release);
         for broker in [1, 2] {
-            let last = cluster.beating.remove(&broker).expect("it lives");
+            let last = cluster.beating.remove(&broker).expect("it sends heartbeats");
             cluster.ask(Request::BrokerHeartbeat(last));
             cluster.harness.run_for(SECOND / 2);
         }
@@ -173,7 +173,7 @@ fn sessions_are_looked_at_eight_times_in_their_length_since_4_0() {
             };
             cluster.harness.observed.iter().find(tells).expect("its session has ended").at
         };
-        // Half a second lies between the ends of their sessions, and 1.125 s between two looks.
+        // The sessions expire half a second apart, and the checks are 1.125 s apart.
         let apart = fenced_at(2) - fenced_at(1);
         let is_exact = (Span::from_ms(450)..Span::from_ms(550)).contains(&apart);
         assert_eq!(is_exact, release < "4", "{release}: {apart}");

@@ -1,4 +1,4 @@
-//! Controllers alone, over perfect streams that can be held: what brokers would ask is put in by hand.
+//! Tests of controllers alone, over lossless streams that can be held. Broker requests are injected directly.
 
 mod controller;
 mod quorum;
@@ -32,17 +32,17 @@ use crate::world::{CONTROLLER_PORT, Message, Timer};
 pub(super) struct Cluster {
     pub(super) harness: Harness<Controller>,
     voters: u16,
-    /// Brokers that send heartbeats, with what they say.
+    /// The heartbeat that each live broker sends.
     pub(super) beating: BTreeMap<i32, BrokerHeartbeat>,
     /// Controllers that brokers reach.
     pub(super) reachable: BTreeSet<u16>,
-    /// What [`Cluster::crash_or_restart`] has crashed.
+    /// Controllers crashed by [`Cluster::crash_or_restart`].
     down: Vec<u16>,
     correlation: u32,
 }
 
 impl Cluster {
-    /// So many voters of a release. Voter `n` is node `n + 1`.
+    /// Builds a static quorum of the given size and version. Voter `n` is node `n + 1`.
     pub(super) fn new(voters: u16, release: &str) -> Self {
         Self::with(voters, release, BrokerConfig::default())
     }
@@ -51,13 +51,13 @@ impl Cluster {
         Self::made_of(voters, None, release, config, QuorumConfig::default())
     }
 
-    /// A quorum whose voters can change: so many controllers, of which the first ones vote.
+    /// Builds a dynamic quorum in which the first `voters` of the controllers vote.
     pub(super) fn dynamic(controllers: u16, voters: u16, release: &str) -> Self {
         let initial = Voters::new((0..voters).map(node), Directory::FIRST);
         Self::made_of(controllers, Some(initial), release, BrokerConfig::default(), QuorumConfig::default())
     }
 
-    /// The same with `controller.quorum.auto.join.enable`.
+    /// Like `dynamic`, with `controller.quorum.auto.join.enable`.
     pub(super) fn joining(controllers: u16, voters: u16, release: &str, auto_join_enable: bool) -> Self {
         let initial = Voters::new((0..voters).map(node), Directory::FIRST);
         let quorum = QuorumConfig { auto_join_enable, ..QuorumConfig::default() };
@@ -94,7 +94,7 @@ impl Cluster {
         Self { harness, voters, beating, reachable, down: Vec::new(), correlation: 0 }
     }
 
-    /// Runs for a while; brokers say that they live every 2 s.
+    /// Runs for `span`, with broker heartbeats every 2 s.
     pub(super) fn run_for(&mut self, span: Span) {
         let end = self.harness.now() + span;
         while self.harness.now() < end {
@@ -106,7 +106,7 @@ impl Cluster {
         }
     }
 
-    /// Asks every controller that takes itself for the active one and can be reached.
+    /// Sends a request to every reachable controller that considers itself active.
     pub(super) fn ask(&mut self, request: Request) {
         for voter in self.active().into_iter().filter(|voter| self.reachable.contains(voter)).collect::<Vec<_>>() {
             self.correlation += 1;
@@ -115,13 +115,13 @@ impl Cluster {
         }
     }
 
-    /// Whoever leads in the newest epoch.
+    /// Returns the leader of the newest epoch.
     pub(super) fn newest_leader(&self) -> Option<u16> {
         let leads = |voter: &u16| self.harness.process(*voter).raft().leads() && self.harness.is_up(*voter);
         (0..self.voters).filter(leads).max_by_key(|voter| self.epoch(*voter))
     }
 
-    /// An operator asks the leader for a change, if there is one.
+    /// Submits an operator's voter change to the leader, if there is one.
     pub(super) fn begin(&mut self, change: VoterChange) -> Option<u16> {
         self.command(KraftTimer::ChangeVoters(change))
     }
@@ -132,13 +132,13 @@ impl Cluster {
         Some(leader)
     }
 
-    /// The same, and waits for what comes of it.
+    /// Submits a voter change and waits for the outcome.
     pub(super) fn change(&mut self, change: VoterChange) -> Option<VoterChangeEnd> {
         let leader = self.begin(change)?;
         self.end(leader)
     }
 
-    /// An operator upgrades kraft.version, and waits for what comes of it.
+    /// Submits a kraft.version upgrade and waits for the outcome.
     pub(super) fn upgrade(&mut self) -> Option<VoterChangeEnd> {
         let leader = self.command(KraftTimer::UpgradeVersion)?;
         self.end(leader)
@@ -154,7 +154,7 @@ impl Cluster {
         None
     }
 
-    /// Registers a broker; it is heard from now on, and unfenced with its first heartbeat.
+    /// Registers a broker and starts its heartbeats; the first one unfences it.
     pub(super) fn join(&mut self, broker: i32, incarnation: u64) {
         let id = BrokerId(broker);
         self.ask(Request::BrokerRegistration(BrokerRegistration { broker: id, incarnation, clean_since: None }));
@@ -173,7 +173,7 @@ impl Cluster {
         self.ask(Request::BrokerHeartbeat(beat));
     }
 
-    /// Controllers that take themselves for the active one.
+    /// Returns the controllers that consider themselves active.
     pub(super) fn active(&self) -> Vec<u16> {
         (0..self.voters).filter(|voter| self.harness.process(*voter).is_active_controller()).collect()
     }
@@ -188,7 +188,7 @@ impl Cluster {
     /// The metadata of the newest active controller.
     pub(super) fn metadata(&self) -> &Image {
         let epoch = |voter: &u16| self.epoch(*voter);
-        let newest = self.active().into_iter().max_by_key(epoch).expect("somebody is active");
+        let newest = self.active().into_iter().max_by_key(epoch).expect("a controller is active");
         self.harness.process(newest).metadata()
     }
 
@@ -207,7 +207,8 @@ impl Cluster {
         }
     }
 
-    /// A controller crashes and loses what chance will have; one that is down already comes back, with all others.
+    /// Crashes a controller with a random kind of loss. If it is already down, restarts all crashed controllers
+    /// instead.
     pub(super) fn crash_or_restart(&mut self, controller: u16, random: &mut Random) {
         if self.down.contains(&controller) {
             return self.restart();
@@ -216,12 +217,12 @@ impl Cluster {
         self.down.push(controller);
     }
 
-    /// Whatever has crashed at random comes back.
+    /// Restarts the controllers crashed by `crash_or_restart`.
     pub(super) fn restart(&mut self) {
         self.down.drain(..).for_each(|controller| self.harness.restart(controller));
     }
 
-    /// When a voter took a role after `since`.
+    /// Returns the time a voter first took `role` after `since`.
     pub(super) fn took(&self, voter: u16, role: QuorumRole, since: Instant) -> Option<Instant> {
         let takes = |observed: &&Observed| {
             observed.process == ProcessId(voter)

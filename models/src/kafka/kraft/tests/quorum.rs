@@ -1,4 +1,4 @@
-//! The quorum: elections, cuts, and crashes at random.
+//! The quorum: elections, network partitions and random crashes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,7 +13,7 @@ const RELEASES: [&str; 4] = ["3.6.2", "3.9.0", "4.0.0", "4.1.0"];
 const SECOND: Span = Span::from_secs(1);
 
 #[test]
-fn a_quorum_elects_one_leader_and_writes_on() {
+fn a_quorum_elects_one_leader_and_keeps_writing() {
     for release in RELEASES {
         for voters in 1..=5 {
             let mut cluster = Cluster::new(voters, release);
@@ -45,10 +45,10 @@ fn a_leader_that_is_cut_off_is_replaced_and_resigns_since_3_7() {
         assert!((Span::from_ms(1_400)..SECOND * 10).contains(&took), "{release}: after {took}");
         let resigned = cluster.took(old, QuorumRole::Resigned, cut).map(|at| at - cut);
         if release == "3.6.2" {
-            assert_eq!((resigned, cluster.active().len()), (None, 2), "nothing tells it");
+            assert_eq!((resigned, cluster.active().len()), (None, 2), "it does not find out");
         } else {
             let resigned = resigned.expect("it hears of no majority");
-            // Fetches that wait when the cut begins count when the next record completes them.
+            // Fetches delayed when the partition begins still count once the next record completes them.
             assert!((Span::from_ms(2_900)..Span::from_ms(3_600)).contains(&resigned), "{release}: after {resigned}");
             cluster.leader();
         }
@@ -59,7 +59,7 @@ fn a_leader_that_is_cut_off_is_replaced_and_resigns_since_3_7() {
 }
 
 #[test]
-fn a_voter_that_was_cut_off_deposes_the_leader_unless_it_asks_first() {
+fn a_voter_that_was_cut_off_deposes_the_leader_unless_it_runs_a_pre_vote() {
     for release in RELEASES {
         let mut cluster = Cluster::new(3, release);
         cluster.run_for(SECOND * 20);
@@ -80,7 +80,7 @@ fn a_voter_that_was_cut_off_deposes_the_leader_unless_it_asks_first() {
     }
 }
 
-/// Who has stood for election in the epoch of the present leader, and lost.
+/// Returns a voter that was a candidate in the current leader's epoch and lost.
 fn loser(cluster: &Cluster) -> Option<u16> {
     let (leader, epoch) = (cluster.leader(), cluster.epoch(cluster.leader()));
     let stood = |voter: &u16| {
@@ -97,7 +97,7 @@ fn since_4_0_a_vote_for_oneself_outlives_the_election_that_it_lost() {
     for (release, expected) in [("3.9.0", QuorumRole::Follower), ("4.1.0", QuorumRole::Candidate)] {
         let mut cluster = Cluster::new(3, release);
         cluster.run_for(SECOND * 20);
-        // The others stand both at once, and the vote of whoever led decides between them.
+        // Both other voters become candidates at once, and the former leader's vote decides.
         let lost = (0..50).find_map(|_| {
             let leader = cluster.leader();
             cluster.harness.crash(leader, Loss::Memory);
@@ -106,7 +106,7 @@ fn since_4_0_a_vote_for_oneself_outlives_the_election_that_it_lost() {
             cluster.run_for(SECOND * 15);
             loser(&cluster)
         });
-        let lost = lost.expect("two stand at once time and again");
+        let lost = lost.expect("simultaneous candidates occur within 50 attempts");
         cluster.harness.crash(lost, Loss::Memory);
         let since = cluster.harness.observed.len();
         cluster.harness.restart(lost);
@@ -121,8 +121,8 @@ fn since_4_0_a_vote_for_oneself_outlives_the_election_that_it_lost() {
 }
 
 #[test]
-fn a_candidate_that_is_to_end_goes_on_with_its_election() {
-    // Since 4.0 it asks first, knows the old leader until then, and may therefore end at once.
+fn a_stopping_candidate_continues_its_election() {
+    // Since 4.0 it runs a pre-vote, during which it still knows the old leader and can therefore exit immediately.
     for release in ["3.6.2", "3.9.0"] {
         let mut cluster = Cluster::new(3, release);
         cluster.run_for(SECOND * 20);
@@ -139,23 +139,23 @@ fn a_candidate_that_is_to_end_goes_on_with_its_election() {
     }
 }
 
-/// What voters observed, held against each other.
+/// Checks the voters' observations against each other.
 #[derive(Default)]
 pub(super) struct Agreement {
-    /// How many observations have been looked at.
+    /// Number of observations checked.
     seen: usize,
     leaders: BTreeMap<i32, ProcessId>,
     votes: BTreeMap<(ProcessId, i32), i32>,
-    /// Per voter the digest of its log at each end of a batch.
+    /// Each voter's log digest at the end of each batch.
     logs: BTreeMap<ProcessId, BTreeMap<u64, u64>>,
-    /// Epochs that a controller has claimed, in one life of one process.
+    /// Epochs claimed by a controller; each may be claimed only once.
     claims: BTreeSet<i32>,
     /// Digests at committed ends.
     committed: BTreeMap<u64, u64>,
 }
 
 impl Agreement {
-    /// Looks at what is new. Returns how much is committed.
+    /// Checks the new observations and returns the number of committed batches.
     pub(super) fn check_new(&mut self, cluster: &Cluster) -> usize {
         for observed in &cluster.harness.observed[self.seen..] {
             self.check(observed.process, &observed.what);
@@ -164,7 +164,7 @@ impl Agreement {
         self.committed.len()
     }
 
-    /// All that has failed at random is well again: whether more is committed within a minute.
+    /// Ends all faults and returns whether the quorum commits more within a minute.
     pub(super) fn writes_on(&mut self, cluster: &mut Cluster) -> bool {
         cluster.restart();
         cluster.heal();
@@ -179,7 +179,7 @@ impl Agreement {
                 self.logs.entry(process).or_default().split_off(&(end + 1));
                 if role == QuorumRole::Leader {
                     let other = *self.leaders.entry(epoch).or_insert(process);
-                    assert_eq!(other, process, "two lead in epoch {epoch}");
+                    assert_eq!(other, process, "two leaders in epoch {epoch}");
                     let last = self.committed.last_key_value().map_or(0, |(end, _)| *end);
                     assert!(last <= end, "the leader of epoch {epoch} ends at {end}, {last} is committed");
                 }
@@ -200,7 +200,7 @@ impl Agreement {
                 self.logs.insert(process, BTreeMap::from([(end, digest)]));
             }
             Observation::QuorumTruncate { to, high_watermark, .. } => {
-                assert!(to >= high_watermark, "{process} cuts what is committed");
+                assert!(to >= high_watermark, "{process} truncates committed records");
                 self.logs.entry(process).or_default().split_off(&(to + 1));
             }
             Observation::QuorumHighWatermark { value, .. } => {
@@ -233,7 +233,7 @@ fn crashes_and_cuts_at_random_never_break_agreement() {
             agreement.check_new(&cluster);
         }
         let writes_on = agreement.writes_on(&mut cluster);
-        assert!(writes_on, "seed {seed}, {release}: it writes on");
+        assert!(writes_on, "seed {seed}, {release}: the quorum no longer commits");
         cluster.leader();
     }
 }

@@ -13,13 +13,13 @@ use crate::time::Span;
 
 const SECOND: Span = Span::from_secs(1);
 
-/// Three controllers that write a snapshot every 10 s, and keep none for longer than this if there is a newer one.
+/// Builds three controllers that write a snapshot every 10 s and retain older ones for `retention_ms`.
 fn cluster(retention_ms: i64, initial: Option<Voters>) -> Cluster {
     let quorum = QuorumConfig { snapshot_interval_ms: 10_000, retention_ms, ..QuorumConfig::default() };
     Cluster::made_of(3, initial, "4.1.0", BrokerConfig::default(), quorum)
 }
 
-/// The snapshots that a controller has taken from others: where its log ended, and where it goes on.
+/// Returns the snapshots that a controller fetched, as (previous log end offset, snapshot end offset).
 fn taken(cluster: &Cluster, controller: u16) -> Vec<(u64, u64)> {
     let taken = |seen: &crate::observation::Observed| match seen.what {
         Observation::MetadataSnapshotLoaded { from, end, .. } if seen.process == ProcessId(controller) => {
@@ -30,7 +30,7 @@ fn taken(cluster: &Cluster, controller: u16) -> Vec<(u64, u64)> {
     cluster.harness.observed.iter().filter_map(taken).collect()
 }
 
-/// A follower is away for 100 s, while another broker joins, and comes back. Returns what it has taken.
+/// Takes a follower down for 100 s, during which another broker registers. Returns the snapshots it fetches on return.
 fn back_after_a_while(cluster: &mut Cluster, loss: Loss) -> Vec<(u64, u64)> {
     cluster.run_for(SECOND * 10);
     cluster.join(1, 7);
@@ -50,7 +50,7 @@ fn back_after_a_while(cluster: &mut Cluster, loss: Loss) -> Vec<(u64, u64)> {
 }
 
 #[test]
-fn whoever_was_away_while_the_log_was_cleaned_goes_on_from_a_snapshot() {
+fn a_node_that_was_down_while_the_log_was_cleaned_resumes_from_a_snapshot() {
     let mut kept = cluster(-1, None);
     assert_eq!(back_after_a_while(&mut kept, Loss::Memory), [], "all records are there");
     let mut cleaned = cluster(1_000, None);
@@ -59,12 +59,12 @@ fn whoever_was_away_while_the_log_was_cleaned_goes_on_from_a_snapshot() {
 }
 
 #[test]
-fn whoever_has_an_empty_disk_takes_a_snapshot_if_there_is_one() {
+fn a_node_with_an_empty_disk_fetches_a_snapshot_if_there_is_one() {
     let mut kept = cluster(-1, None);
     let taken = back_after_a_while(&mut kept, Loss::Disk);
     assert!(matches!(taken[..], [(0, end)] if end > 100), "{taken:?}");
     let mut young = Cluster::new(3, "4.1.0");
-    assert_eq!(back_after_a_while(&mut young, Loss::Disk), [], "after an hour there is one");
+    assert_eq!(back_after_a_while(&mut young, Loss::Disk), [], "the first snapshot is written after an hour");
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn a_node_that_is_started_again_begins_with_its_own_snapshot() {
     assert!(first.is_some_and(|first| first > 100), "records below it are not read again");
 }
 
-/// Where voters can change, the disk is formatted with a snapshot of them: the first one of records is the second there.
+/// A dynamic quorum's disk is formatted with a bootstrap snapshot, so its first regular snapshot is already the second.
 #[test]
 fn a_log_is_cleaned_only_behind_another_snapshot() {
     let initial = Voters::new((0..3).map(node), Directory::FIRST);
@@ -118,7 +118,10 @@ fn snapshots_crashes_and_cuts_at_random_never_break_agreement() {
             agreement.check_new(&cluster);
         }
         let writes_on = agreement.writes_on(&mut cluster);
-        assert!(writes_on, "seed {seed}: it writes on");
-        assert!((0..3).any(|controller| !taken(&cluster, controller).is_empty()), "seed {seed}: nobody took one");
+        assert!(writes_on, "seed {seed}: the quorum no longer commits");
+        assert!(
+            (0..3).any(|controller| !taken(&cluster, controller).is_empty()),
+            "seed {seed}: no controller fetched a snapshot"
+        );
     }
 }

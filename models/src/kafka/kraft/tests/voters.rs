@@ -1,4 +1,4 @@
-//! Who votes: disks that come back empty, and voters that are added and removed.
+//! The voter set: disks that come back empty, and voters that are added and removed.
 
 use super::quorum::Agreement;
 use super::{Cluster, node};
@@ -10,8 +10,8 @@ use crate::time::Span;
 
 const SECOND: Span = Span::from_secs(1);
 
-/// One of three voters misses what the others commit. Then one of these has lost its disk, and the other one is away. Returns whether the two
-/// that are there elect somebody, and who committed less than was known before.
+/// One of three voters misses records that the others commit. Then one of those loses its disk and the other goes down.
+/// Returns whether the two running voters elect a leader, and whether that leader lacks committed records.
 fn the_ignorant_and_the_forgetful(mut cluster: Cluster) -> (bool, bool) {
     cluster.run_for(SECOND * 10);
     let leader = cluster.leader();
@@ -31,7 +31,7 @@ fn the_ignorant_and_the_forgetful(mut cluster: Cluster) -> (bool, bool) {
         Observation::QuorumRole { role: QuorumRole::Leader, end, .. } if seen.at > since => Some(end),
         _ => None,
     });
-    // Whoever was away is what the others wait for.
+    // The others need the former leader to return.
     cluster.harness.restart(leader);
     cluster.run_for(SECOND * 20);
     cluster.leader();
@@ -39,7 +39,7 @@ fn the_ignorant_and_the_forgetful(mut cluster: Cluster) -> (bool, bool) {
 }
 
 #[test]
-fn a_voter_without_its_disk_helps_to_forget_where_voters_never_change() {
+fn a_wiped_voter_can_cause_committed_records_to_be_lost_in_a_static_quorum() {
     for release in ["3.9.0", "4.1.0"] {
         assert_eq!(the_ignorant_and_the_forgetful(Cluster::new(3, release)), (true, true), "{release}");
         assert_eq!(the_ignorant_and_the_forgetful(Cluster::dynamic(3, 3, release)), (false, false), "{release}");
@@ -47,7 +47,7 @@ fn a_voter_without_its_disk_helps_to_forget_where_voters_never_change() {
 }
 
 #[test]
-fn whoever_was_not_among_the_first_voters_reads_the_log_and_is_never_elected() {
+fn a_controller_outside_the_initial_voters_reads_the_log_and_is_never_elected() {
     let mut cluster = Cluster::dynamic(3, 1, "4.1.0");
     cluster.run_for(SECOND * 10);
     assert_eq!(cluster.leader(), 0);
@@ -55,7 +55,7 @@ fn whoever_was_not_among_the_first_voters_reads_the_log_and_is_never_elected() {
         let raft = cluster.harness.process(voter).raft();
         (raft.next_offset() > 10, raft.voters().iter().map(|voter| voter.node).collect::<Vec<_>>())
     };
-    assert_eq!(raft(&cluster, 2), (true, vec![node(0)]), "it has learned from the log who votes");
+    assert_eq!(raft(&cluster, 2), (true, vec![node(0)]), "it has learned the voters from the log");
     cluster.harness.crash(0, Loss::Memory);
     cluster.run_for(SECOND * 20);
     assert_eq!(cluster.active(), Vec::<u16>::new());
@@ -73,7 +73,7 @@ fn add(cluster: &mut Cluster, controller: u16) -> Option<VoterChangeEnd> {
     cluster.change(change)
 }
 
-/// Removes whoever votes under the id of `controller`.
+/// Removes the voter that has the node id of `controller`.
 fn remove(cluster: &mut Cluster, controller: u16) -> Option<VoterChangeEnd> {
     let leader = cluster.newest_leader()?;
     let listed = cluster.harness.process(leader).raft().voters().of(node(controller));
@@ -81,18 +81,18 @@ fn remove(cluster: &mut Cluster, controller: u16) -> Option<VoterChangeEnd> {
     cluster.change(change)
 }
 
-/// The nodes that vote, by the log of the leader.
+/// Returns the voters according to the leader's log.
 fn voters(cluster: &Cluster) -> Vec<i32> {
     voters_of(cluster, cluster.leader())
 }
 
-/// The same by the log of one controller.
+/// Returns the voters according to one controller's log.
 fn voters_of(cluster: &Cluster, controller: u16) -> Vec<i32> {
     cluster.harness.process(controller).raft().voters().iter().map(|voter| voter.node.0).collect()
 }
 
 #[test]
-fn a_controller_on_a_new_disk_votes_again_when_its_old_self_is_gone() {
+fn a_controller_on_a_new_disk_votes_again_once_its_old_replica_is_removed() {
     for release in ["3.9.0", "4.1.0"] {
         let mut cluster = Cluster::dynamic(3, 3, release);
         cluster.run_for(SECOND * 10);
@@ -118,13 +118,13 @@ fn changes_are_refused_as_kafka_refuses_them() {
     assert_eq!(remove(&mut cluster, 0), Some(VoterChangeEnd::Unsupported));
     let mut cluster = Cluster::dynamic(3, 1, "4.1.0");
     cluster.run_for(SECOND * 10);
-    assert_eq!(remove(&mut cluster, 0), Some(VoterChangeEnd::NotFound), "nobody else votes");
+    assert_eq!(remove(&mut cluster, 0), Some(VoterChangeEnd::NotFound), "it is the only voter");
     assert_eq!(remove(&mut cluster, 1), Some(VoterChangeEnd::NotFound));
     cluster.harness.crash(1, Loss::Memory);
     assert_eq!(add(&mut cluster, 1), Some(VoterChangeEnd::Unreachable));
     cluster.harness.restart(1);
     cluster.run_for(SECOND * 5);
-    // Both have to have it, and the new one hears nothing more after it has told what it can do.
+    // Both voters must have the record, and the new one is cut off after it has answered ApiVersions.
     let change = VoterChange::Add(replica(&cluster, 1));
     cluster.begin(change);
     cluster.harness.run_for(Span::from_us(3_200));
@@ -135,13 +135,13 @@ fn changes_are_refused_as_kafka_refuses_them() {
     assert_eq!(cluster.harness.process(0).raft().voter_change_end(), Some(VoterChangeEnd::NotCommitted));
     cluster.heal();
     cluster.run_for(SECOND * 20);
-    assert_eq!(voters(&cluster), [1, 2], "it takes place nevertheless");
+    assert_eq!(voters(&cluster), [1, 2], "the change takes effect anyway");
 }
 
-/// Raft wants that a leader which is being removed can be elected until that is committed (Ongaro's thesis, 4.2.2). Kafka elects nobody who does
-/// not vote by its own log, and the other one has less to show.
+/// Raft requires that a leader being removed stays electable until the removal is committed (Ongaro's thesis, 4.2.2).
+/// Kafka never elects a node that is not a voter in its own log, and the other node's log is shorter.
 #[test]
-fn one_of_two_that_is_removed_without_the_other_leaves_nobody_who_can_lead() {
+fn removing_one_of_two_voters_while_the_other_is_down_leaves_no_electable_leader() {
     let mut cluster = Cluster::dynamic(2, 2, "4.2.0");
     cluster.run_for(SECOND * 10);
     let leader = cluster.leader();
@@ -169,7 +169,7 @@ fn a_leader_that_is_removed_resigns_and_reads_on() {
 }
 
 #[test]
-fn without_a_majority_nobody_can_be_removed_and_with_one_a_smaller_one_will_do() {
+fn removing_voters_needs_a_majority_and_then_shrinks_it() {
     let mut five = Cluster::dynamic(5, 5, "4.2.0");
     five.run_for(SECOND * 10);
     let leader = five.leader();
@@ -190,13 +190,13 @@ fn without_a_majority_nobody_can_be_removed_and_with_one_a_smaller_one_will_do()
     let leader = three.leader();
     (0..3).filter(|voter| *voter != leader).for_each(|lost| three.harness.crash(lost, Loss::Disk));
     let lost = (leader + 1) % 3;
-    assert_ne!(remove(&mut three, lost), Some(VoterChangeEnd::Done), "those who are left have to commit it");
+    assert_ne!(remove(&mut three, lost), Some(VoterChangeEnd::Done), "the remaining voters have to commit it");
     three.run_for(SECOND * 10);
-    assert_eq!((three.active(), remove(&mut three, lost)), (vec![], None), "and soon nobody leads");
+    assert_eq!((three.active(), remove(&mut three, lost)), (vec![], None), "and soon there is no leader");
 }
 
 #[test]
-fn whoever_removes_a_sound_controller_before_the_lost_one_has_no_quorum_any_more() {
+fn removing_a_healthy_controller_before_the_lost_one_loses_the_quorum() {
     let mut cluster = Cluster::dynamic(3, 3, "4.2.0");
     cluster.run_for(SECOND * 10);
     let leader = cluster.leader();
@@ -227,9 +227,9 @@ fn since_4_2_a_controller_joins_by_itself_if_it_may() {
             let leader = cluster.harness.process(cluster.leader()).raft();
             assert!(
                 leader.voters().len() == 3 && leader.voters().has(replica(&cluster, wiped)),
-                "its old self is gone"
+                "its old replica is removed"
             );
-            // KAFKA-19850: whoever is removed is back at once.
+            // KAFKA-19850: a removed controller rejoins immediately.
             assert_eq!(remove(&mut cluster, wiped), Some(VoterChangeEnd::Done));
             cluster.run_for(SECOND * 10);
             assert_eq!(voters(&cluster).len(), 3);
@@ -252,7 +252,7 @@ fn changes_of_voters_crashes_and_cuts_at_random_never_break_agreement() {
                 2 => cluster.heal(),
                 3 | 4 => cluster.crash_or_restart(one, &mut random),
                 5 | 6 => changed += u32::from(add(&mut cluster, one) == Some(VoterChangeEnd::Done)),
-                // One of two must not remove itself.
+                // The leader of two voters must not remove itself.
                 7 if cluster.newest_leader() != Some(one) || voters_of(&cluster, one).len() != 2 => {
                     changed += u32::from(remove(&mut cluster, one) == Some(VoterChangeEnd::Done));
                 }
@@ -266,7 +266,7 @@ fn changes_of_voters_crashes_and_cuts_at_random_never_break_agreement() {
             (node(one), raft.leadership(), raft.next_offset(), voters_of(&cluster, one))
         });
         let state: Vec<_> = state.collect();
-        assert!(writes_on, "seed {seed}, {release}: it writes no more: {state:?}");
+        assert!(writes_on, "seed {seed}, {release}: the quorum no longer commits: {state:?}");
         assert!(changed > 0, "seed {seed}, {release}: no voter has changed");
         cluster.leader();
     }
@@ -294,7 +294,7 @@ fn since_4_1_an_upgrade_lets_voters_change() {
     assert_eq!(cluster.upgrade(), Some(VoterChangeEnd::NotAllSupport), "not yet");
     cluster.run_for(SECOND * 3);
     assert_eq!([cluster.upgrade(), cluster.upgrade()], [Some(VoterChangeEnd::Done); 2]);
-    // A vote belongs to a disk from now on.
+    // From now on, voters are identified by their directory id.
     let wiped = (cluster.leader() + 1) % 3;
     cluster.harness.crash(wiped, Loss::Disk);
     cluster.harness.restart(wiped);
