@@ -1,4 +1,4 @@
-//! What an error code means to a client: whether to try again, whether to look for the leader, what it proves.
+//! Client-side classification of error codes: retriable, stale metadata, or definite rejection.
 
 use crate::kafka::protocol::ErrorCode;
 
@@ -18,7 +18,7 @@ pub(super) const fn is_retriable(error: ErrorCode) -> bool {
     ) || is_invalid_metadata(error)
 }
 
-/// `InvalidMetadataException` and its subclasses: the client's view of the cluster is doubtful.
+/// `InvalidMetadataException` and its subclasses: the client's metadata may be stale.
 pub(super) const fn is_invalid_metadata(error: ErrorCode) -> bool {
     matches!(
         error,
@@ -32,10 +32,10 @@ pub(super) const fn is_invalid_metadata(error: ErrorCode) -> bool {
     )
 }
 
-/// Whether this answer to a produce request proves that the attempt it answers appended nothing.
+/// Returns whether this produce error proves that the attempt appended nothing.
 ///
-/// NOT_LEADER_OR_FOLLOWER and UNKNOWN_TOPIC_OR_PARTITION prove nothing: a broker also gives them for a write that it
-/// appended and then waited for when it lost the partition (`DelayedProduce`).
+/// NOT_LEADER_OR_FOLLOWER and UNKNOWN_TOPIC_OR_PARTITION do not: a broker also returns them for an appended write that
+/// was still waiting when the broker lost the partition (`DelayedProduce`).
 pub(super) const fn is_definite_rejection(error: ErrorCode) -> bool {
     matches!(
         error,

@@ -1,4 +1,4 @@
-//! `Metadata`: what a client knows of the cluster, and when it has to ask again.
+//! `Metadata`: the client's view of the cluster, and its refresh schedule.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use crate::kafka::protocol::{CurrentLeader, ErrorCode, MetadataResponse};
 use crate::random::Random;
 use crate::time::{Instant, Span};
 
-/// Who leads a partition, as far as the client knows.
+/// A partition's leader as known to the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(in crate::kafka) struct Leadership {
     /// The leader, if the newest view has one.
@@ -30,11 +30,11 @@ pub(in crate::kafka) struct Metadata {
     nodes: Vec<BrokerId>,
     controller: Option<BrokerId>,
     backoff: Backoff,
-    /// What has to pass after the last refresh.
+    /// Minimum delay after the last refresh.
     pause: Span,
-    /// Requests in a row that came to nothing.
+    /// Number of consecutive failed requests.
     failures: u32,
-    /// Answers in a row that told nothing new.
+    /// Number of consecutive responses without changes.
     repeats: u32,
     max_age: Span,
     requested: bool,
@@ -43,7 +43,8 @@ pub(in crate::kafka) struct Metadata {
 }
 
 impl Metadata {
-    /// Knows nothing and wants to. `partitions` are sorted; `all_topics` asks for every topic, not theirs alone.
+    /// Creates empty metadata with an update requested. `partitions` must be sorted. With `all_topics`, requests cover
+    /// every topic and not only those of `partitions`.
     pub(in crate::kafka) fn new(
         partitions: Arc<[TopicPartition]>,
         all_topics: bool,
@@ -71,27 +72,27 @@ impl Metadata {
         }
     }
 
-    /// The partition at an index.
+    /// Returns the partition at an index.
     pub(in crate::kafka) fn partition(&self, index: u32) -> TopicPartition {
         self.partitions[index as usize]
     }
 
-    /// The index of a partition, if the client has to do with it.
+    /// Returns the index of a partition, if the client uses it.
     pub(in crate::kafka) fn index(&self, partition: TopicPartition) -> Option<u32> {
         self.partitions.binary_search(&partition).ok().map(|at| at as u32)
     }
 
-    /// Who leads.
+    /// Returns a partition's leader and epoch.
     pub(in crate::kafka) fn leadership(&self, index: u32) -> Leadership {
         self.leaders[index as usize]
     }
 
-    /// Who leads, if that broker is among the nodes of the last answer (`Cluster.leaderFor`).
+    /// Returns the leader, if the last response listed that broker (`Cluster.leaderFor`).
     pub(in crate::kafka) fn leader(&self, index: u32) -> Option<BrokerId> {
         self.leaders[index as usize].leader.filter(|leader| self.nodes.contains(leader))
     }
 
-    /// Whether any answer has named the partition.
+    /// Returns whether any response has included the partition.
     pub(in crate::kafka) fn knows(&self, index: u32) -> bool {
         self.leaders[index as usize].epoch >= 0
     }
@@ -101,17 +102,17 @@ impl Metadata {
         self.listed[index as usize]
     }
 
-    /// The brokers of the last answer; empty before the first.
+    /// Returns the brokers of the last response; empty before the first.
     pub(in crate::kafka) fn nodes(&self) -> &[BrokerId] {
         &self.nodes
     }
 
-    /// The controller of the last answer.
+    /// Returns the controller of the last response.
     pub(in crate::kafka) fn controller(&self) -> Option<BrokerId> {
         self.controller
     }
 
-    /// What to ask for.
+    /// Returns the topics to request; `None` means all.
     pub(in crate::kafka) fn topics(&self) -> Option<Vec<Topic>> {
         self.topics.as_ref().map(|topics| topics.to_vec())
     }
@@ -130,7 +131,7 @@ impl Metadata {
         self.requested = true;
     }
 
-    /// When the next request is due (`Metadata.timeToNextUpdate`).
+    /// Returns when the next request is due (`Metadata.timeToNextUpdate`).
     pub(in crate::kafka) fn due(&self) -> Instant {
         let allowed = self.last_refresh.map_or(Instant::ZERO, |at| at + self.pause);
         let expires = match self.last_success {
@@ -140,12 +141,12 @@ impl Metadata {
         allowed.max(expires)
     }
 
-    /// A request goes out: what is asked for from now on needs another one.
+    /// Records that a request was sent. Later update requests need another one.
     pub(in crate::kafka) const fn asked(&mut self) {
         self.requested = false;
     }
 
-    /// The request came to nothing.
+    /// Records a failed request.
     pub(in crate::kafka) fn failed(&mut self, now: Instant, random: &mut Random) {
         self.last_refresh = Some(now);
         self.failures = self.failures.saturating_add(1);
@@ -154,8 +155,8 @@ impl Metadata {
         self.requested = true;
     }
 
-    /// An answer of another kind told of a newer leader epoch (`updateLastSeenEpochIfNewer`): until metadata follow, the
-    /// leader is unknown. Returns whether it was news.
+    /// Records a leader epoch seen in another kind of response (`updateLastSeenEpochIfNewer`). If it is newer, the
+    /// leader is unknown until the next refresh. Returns whether it was newer.
     pub(in crate::kafka) fn saw_epoch(&mut self, index: u32, epoch: i32) -> bool {
         let leadership = &mut self.leaders[index as usize];
         let newer = epoch > leadership.epoch;
@@ -180,7 +181,7 @@ impl Metadata {
         true
     }
 
-    /// Takes an answer; leader epochs move forward only. Returns the partitions whose leader or epoch changed.
+    /// Applies a metadata response; leader epochs never decrease. Returns the partitions whose leader or epoch changed.
     pub(in crate::kafka) fn update(
         &mut self,
         now: Instant,
@@ -188,11 +189,11 @@ impl Metadata {
         random: &mut Random,
     ) -> Vec<u32> {
         if response.brokers.is_empty() {
-            // `NetworkClient.handleSuccessfulResponse`: an answer without brokers is no answer.
+            // `NetworkClient.handleSuccessfulResponse` treats a response without brokers as a failure.
             self.failed(now, random);
             return Vec::new();
         }
-        // What is asked for because of its age need not be new.
+        // A periodic refresh without changes does not increase the backoff.
         let is_old = self.last_success.is_some_and(|at| now >= at + self.max_age);
         self.repeats = if is_old { 1 } else { self.repeats.saturating_add(1) };
         self.failures = 0;

@@ -1,11 +1,10 @@
-//! The Java clients: a producer, a consumer with assigned partitions or in a group, and the part of the admin client that
-//! sets a workload up. They share the network client and the metadata. Read
-//! `metadata` and `network` first, then the three in that order.
+//! The Java clients: a producer, a consumer (manually assigned or in a group), and the part of the admin client that
+//! sets up a workload. They share the network client and the metadata, so read `metadata` and `network` first.
 //!
-//! [`KafkaProducer`] and [`KafkaConsumer`] are parts of a process that may own several, told apart by [`ClientId`]. [`Producer`] and
-//! [`Consumer`] are processes: an application around one of them.
+//! [`KafkaProducer`] and [`KafkaConsumer`] are components; a process may own several, distinguished by [`ClientId`].
+//! [`Producer`] and [`Consumer`] are processes, each an application around one such component.
 //!
-//! Clients have no disk: a crash takes everything but the numbering of values, which belongs to the workload.
+//! Clients have no disk. A crash loses all state except the value counter, which belongs to the workload.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -31,8 +30,8 @@ pub use admin::{AdminClient, AdminSpec};
 pub use consumer::{Consumer, ConsumerSpec, Fetched, KafkaConsumer, Subscribed};
 pub use producer::{KafkaProducer, Producer, ProducerSpec, SendResult};
 
-/// Tells the clients of one process apart. Number 0 leaves no trace in fingerprints, so that the only client of a process is as one
-/// without a number.
+/// Identifies a client within its process. Id 0 is not hashed, so it does not affect the fingerprint of a process with
+/// a single client.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ClientId(pub u8);
 
@@ -44,18 +43,18 @@ impl Hash for ClientId {
     }
 }
 
-/// What a producer or a consumer is told, whoever owns it.
+/// Configuration of a producer or consumer, independent of its owner.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ClientSpec<C> {
-    /// Which client of its process it is.
+    /// The client's id within its process.
     pub number: ClientId,
-    /// Its options.
+    /// Client properties.
     pub config: Arc<C>,
-    /// The brokers: where it begins, and where it finds those that metadata name.
+    /// Broker addresses, for bootstrapping and for resolving the brokers named in metadata.
     pub bootstrap: Addresses,
-    /// The partitions that it writes to or reads. Order and repetitions do not matter.
+    /// The partitions to write or read. Order and duplicates do not matter.
     pub partitions: Arc<[TopicPartition]>,
-    /// Which defects it has.
+    /// Known bugs that are enabled.
     pub defects: Defects,
 }
 
@@ -71,21 +70,21 @@ impl<C> ClientSpec<C> {
     }
 }
 
-/// What the timers of clients and of the applications around them carry.
+/// Timers of clients and their applications.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClientTimer {
-    /// The application acts: it begins, or hands the next record over.
+    /// The application starts, or sends its next record.
     Application,
     /// The operator deletes `/controller` by hand.
     DeleteController,
-    /// The application asks for the ends of its partitions.
+    /// The application queries end offsets.
     EndOffsets,
-    /// A client wakes.
+    /// A client's internal timer.
     Wake(ClientId, Wake),
 }
 
 impl Hash for ClientTimer {
-    /// By a number for each purpose, as [`numbered!`](crate::numbered) does it; [`Wake`] has the others.
+    /// Hashes a fixed number per variant, as [`numbered!`](crate::numbered) does. [`Wake`] uses the remaining numbers.
     fn hash<H: Hasher>(&self, state: &mut H) {
         match self {
             Self::Application => state.write_u8(0),
@@ -97,7 +96,7 @@ impl Hash for ClientTimer {
 }
 
 crate::numbered! {
-    /// What a client wakes for.
+    /// Purpose of a client's internal timer.
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]
     pub enum Wake {
         /// Metadata may or must be refreshed.
@@ -108,11 +107,11 @@ crate::numbered! {
         Delivery = 4,
         /// `max.block.ms` of the blocked `send()` is over.
         MaxBlock = 5,
-        /// A member of a group has a heartbeat or a commit to send, or may try again.
+        /// A group member's heartbeat, commit or retry is due.
         Group = 7,
-        /// InitProducerId may be asked again; for the admin client, its next attempt.
+        /// InitProducerId, or the admin client's request, may be retried.
         Retry = 8,
-        /// A worker of Kafka Connect has something to do that time alone brings about.
+        /// A Kafka Connect worker has timed work to do.
         Worker = 9,
     }
 }

@@ -1,4 +1,4 @@
-//! `NetworkClient`: the connections of a client to all brokers, and the metadata requests on them.
+//! `NetworkClient`: a client's connections to the brokers, and its metadata requests.
 
 use std::sync::Arc;
 
@@ -13,14 +13,14 @@ use crate::kafka::{Addresses, Timer as KafkaTimer};
 use crate::time::{Instant, Span};
 use crate::world::{Ctx, In, Message, Timer};
 
-/// Whom a client talks to. It has a connection for each.
+/// A peer of the client. Each has its own connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(in crate::kafka) enum Node {
     /// A broker.
     Broker(BrokerId),
-    /// The broker that coordinates a consumer's group: a join may keep the connection busy for minutes.
+    /// The group coordinator. It has a separate connection because a join can block one for minutes.
     Coordinator(BrokerId),
-    /// Whoever answers at a bootstrap server's address, by its position in the list.
+    /// A bootstrap server, by its position in the list.
     Bootstrap(u16),
 }
 
@@ -33,7 +33,7 @@ impl Node {
         }
     }
 
-    /// Whether metadata with these brokers list the node. Without brokers they list the bootstrap servers.
+    /// Returns whether metadata with these brokers list the node. Metadata without brokers list the bootstrap servers.
     fn is_among(self, brokers: &[BrokerId]) -> bool {
         match self {
             Self::Broker(broker) => brokers.contains(&broker),
@@ -42,7 +42,7 @@ impl Node {
         }
     }
 
-    /// Which broker answers at a bootstrap server's address is nothing that a client knows.
+    /// Returns the broker id. A client does not know the id behind a bootstrap address.
     fn broker(self) -> Option<BrokerId> {
         match self {
             Self::Broker(broker) | Self::Coordinator(broker) => Some(broker),
@@ -51,37 +51,37 @@ impl Node {
     }
 }
 
-/// What happened on the network that its owner has to act on.
+/// A network event for the owner to handle.
 #[derive(Clone, Debug)]
 pub(in crate::kafka) enum NetworkEvent {
-    /// An answer to one of the owner's requests.
+    /// A response to one of the owner's requests.
     Answer {
-        /// From where.
+        /// The responding node.
         from: Node,
-        /// To which request.
+        /// Correlation id of the request.
         correlation: u32,
-        /// What it says.
+        /// The response.
         response: Response,
     },
-    /// A connection is gone.
+    /// A connection was lost.
     Lost {
-        /// Where to.
+        /// The disconnected node.
         from: Node,
-        /// The owner's requests that will never be answered, oldest first.
+        /// Correlation ids of the owner's failed requests, oldest first.
         failed: Vec<u32>,
-        /// Whether we closed it because a request took too long.
+        /// Whether the client closed the connection because a request timed out.
         timed_out: bool,
     },
-    /// The view of the cluster was renewed.
+    /// The metadata were refreshed.
     Metadata {
         /// Partitions whose leader or epoch changed.
         changed: Vec<u32>,
-        /// The whole answer.
+        /// The full response.
         response: Arc<MetadataResponse>,
     },
     /// The client has dropped its metadata and returned to the bootstrap servers: no partition has a leader.
     Rebootstrapped,
-    /// Something may be possible that was not: look at what waits.
+    /// No specific event, but waiting work may now be able to proceed.
     Nothing,
 }
 
@@ -89,7 +89,7 @@ pub(in crate::kafka) enum NetworkEvent {
 struct Link {
     node: Node,
     channel: Channel,
-    /// When it was last dialled.
+    /// Time of the last connection attempt.
     dialled: Instant,
 }
 
@@ -110,8 +110,8 @@ fn bootstrap_links(
     links.map(move |(i, to)| Link::new(client, Node::Bootstrap(i as u16), *to, limits, timeout))
 }
 
-/// The connections of a client. After [`Network::start`], the owner hands in connection inputs, channel timers and
-/// [`Wake::Metadata`]. After each it sends what it has to send, and then calls [`Network::poll`], until that returns no event.
+/// The connections of a client. After [`Network::start`], the owner passes in connection inputs, channel timers and
+/// [`Wake::Metadata`]. After each, it sends its requests and then calls [`Network::poll`] until that returns no events.
 #[derive(Clone, Debug, Hash)]
 pub(in crate::kafka) struct Network {
     client: ClientId,
@@ -125,12 +125,12 @@ pub(in crate::kafka) struct Network {
     recovery: Recovery,
     /// The view of the cluster.
     pub(in crate::kafka) metadata: Metadata,
-    /// Whether asking for a topic may create it.
+    /// Whether metadata requests may create topics.
     pub(in crate::kafka) allow_auto_topic_creation: bool,
 }
 
 impl Network {
-    /// Not connected; knows the bootstrap servers.
+    /// Creates a disconnected client that knows only the bootstrap servers.
     pub(in crate::kafka) fn new(
         client: ClientId,
         addresses: Addresses,
@@ -155,23 +155,23 @@ impl Network {
         }
     }
 
-    /// The same with a way back to the bootstrap servers.
+    /// Sets the metadata recovery strategy.
     pub(in crate::kafka) fn recovering(self, recovery: Recovery) -> Self {
         Self { recovery, ..self }
     }
 
-    /// Says whether the name of its bootstrap servers leads to another cluster by now. It matters when it is looked up again.
+    /// Sets whether the bootstrap DNS name now resolves to another cluster. Takes effect at the next lookup.
     pub(in crate::kafka) const fn name_leads_elsewhere(&mut self, elsewhere: bool) {
         self.recovery.leads_elsewhere = elsewhere;
     }
 
-    /// Begins to look for the cluster.
+    /// Starts bootstrapping.
     pub(in crate::kafka) fn start(&mut self, ctx: &mut Ctx<'_>) {
         self.is_open = true;
         self.maybe_update(ctx);
     }
 
-    /// Closes everything; nothing will fire any more.
+    /// Closes all connections and cancels all timers.
     pub(in crate::kafka) fn shut(&mut self, ctx: &mut Ctx<'_>) {
         self.is_open = false;
         self.links.iter_mut().for_each(|link| link.channel.shut(ctx));
@@ -179,13 +179,13 @@ impl Network {
         self.alarm.cancel(ctx);
     }
 
-    /// Whether a request can be sent to the broker now. Dials if that is possible and has not been done.
+    /// Returns whether a request can be sent to the broker now. Starts connecting if necessary and allowed.
     pub(in crate::kafka) fn ready(&mut self, ctx: &mut Ctx<'_>, broker: BrokerId) -> bool {
         self.ready_on(ctx, Node::Broker(broker))
     }
 
-    /// The same for one of the connections to a broker. While metadata are due and have not been asked for, no connection is ready
-    /// (`NetworkClient.isReady`): a producer that always has something to send would otherwise never learn who leads.
+    /// Like [`Network::ready`], for any node. No connection is ready while a metadata update is due and unsent
+    /// (`NetworkClient.isReady`); otherwise a busy producer would never learn of a new leader.
     pub(in crate::kafka) fn ready_on(&mut self, ctx: &mut Ctx<'_>, node: Node) -> bool {
         if self.is_update_due(ctx.now) {
             self.ask_for_metadata(ctx);
@@ -193,7 +193,8 @@ impl Network {
         self.connect(ctx, node) && !self.is_update_due(ctx.now)
     }
 
-    /// Whether an admin client can send a request to the broker now: its metadata hold nothing back (`AdminMetadataUpdater`).
+    /// Returns whether an admin client can send to the broker now. Metadata updates do not block it
+    /// (`AdminMetadataUpdater`).
     pub(in crate::kafka) fn ready_for_admin(&mut self, ctx: &mut Ctx<'_>, broker: BrokerId) -> bool {
         self.connect(ctx, Node::Broker(broker))
     }
@@ -216,7 +217,7 @@ impl Network {
         self.send_within(ctx, to, request, self.request_timeout)
     }
 
-    /// Sends a request that has a time-out of its own.
+    /// Sends a request with its own timeout.
     pub(in crate::kafka) fn send_within(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -228,31 +229,31 @@ impl Network {
         link.channel.send(ctx, request, timeout)
     }
 
-    /// Closes a connection. What was asked on it will not be answered, and nobody is told.
+    /// Closes a connection, dropping its in-flight requests without an event.
     pub(in crate::kafka) fn disconnect(&mut self, ctx: &mut Ctx<'_>, node: Node) {
         if let Some(link) = self.link(node) {
             link.channel.disconnect(ctx);
         }
     }
 
-    /// Sends a request that nobody answers on a connection that is ready.
+    /// Sends a request that has no response, on a ready connection.
     pub(in crate::kafka) fn send_without_answer(&mut self, ctx: &mut Ctx<'_>, to: Node, request: Request) {
         let link = self.link(to).expect("a ready connection exists");
         link.channel.send_without_answer(ctx, request);
     }
 
-    /// The node with the fewest requests under way that a request can be sent to now. If there is none, one is dialled.
+    /// Returns the ready node with the fewest in-flight requests. If there is none, starts connecting to one.
     pub(in crate::kafka) fn least_loaded_ready(&mut self, ctx: &mut Ctx<'_>) -> Option<Node> {
         let node = self.least_loaded(ctx)?;
         self.dial(ctx, node).then_some(node)
     }
 
-    /// Wants new metadata as soon as the back-off allows. [`Network::poll`] asks for them.
+    /// Requests a metadata update, which [`Network::poll`] sends as soon as the backoff allows.
     pub(in crate::kafka) const fn request_update(&mut self) {
         self.metadata.request_update();
     }
 
-    /// Whether an input concerns this client: its timers, its connections.
+    /// Returns whether an input belongs to this client's timers or connections.
     pub(in crate::kafka) fn takes(&self, input: &In) -> bool {
         match input {
             In::Timer { timer: Timer::Kafka(KafkaTimer::Client(ClientTimer::Wake(client, _))), .. } => {
@@ -268,7 +269,7 @@ impl Network {
         }
     }
 
-    /// A connection input. Inputs of other kinds are ignored.
+    /// Handles a connection input, and ignores all other inputs.
     pub(in crate::kafka) fn on_input(&mut self, ctx: &mut Ctx<'_>, input: In) -> NetworkEvent {
         let input = match input {
             In::Opened { conn } => ConnInput::Opened(conn),
@@ -283,7 +284,7 @@ impl Network {
         self.on_event(ctx, at, event)
     }
 
-    /// A channel's timer fired.
+    /// Handles a channel's timer.
     pub(in crate::kafka) fn on_channel_timer(&mut self, ctx: &mut Ctx<'_>, timer: ChannelTimer) -> NetworkEvent {
         let Some(at) = self.links.iter().position(|link| link.node.channel(self.client) == timer.channel) else {
             return NetworkEvent::Nothing;
@@ -292,7 +293,7 @@ impl Network {
         self.on_event(ctx, at, event)
     }
 
-    /// [`Wake::Metadata`] fired.
+    /// Handles [`Wake::Metadata`].
     pub(in crate::kafka) const fn on_metadata_timer(&mut self) {
         self.alarm.fired();
     }
@@ -311,7 +312,7 @@ impl Network {
                     failed.retain(|correlation| *correlation != asked);
                     self.metadata.failed(ctx.now, ctx.random);
                 } else if self.is_update_due(ctx.now) {
-                    // `handleServerDisconnect`: with an update due, that was an attempt at one.
+                    // `handleServerDisconnect`: a disconnect while an update is due counts as a failed update.
                     self.metadata.failed(ctx.now, ctx.random);
                 }
                 // The disconnect may be the result of stale metadata.
@@ -336,8 +337,8 @@ impl Network {
         NetworkEvent::Metadata { changed, response }
     }
 
-    /// Once the real nodes are known the bootstrap ones are used no more. The Java client leaves their connections to the
-    /// idle limit; closing them unused is the same to everyone but the kernel.
+    /// Closes idle bootstrap connections once the brokers are known. The Java client leaves them to the idle timeout;
+    /// only the kernel can tell the difference.
     fn drop_bootstrap(&mut self, ctx: &mut Ctx<'_>) {
         if self.metadata.nodes().is_empty() {
             return;
@@ -359,8 +360,7 @@ impl Network {
         events
     }
 
-    /// Sends a metadata request if one is due and possible, sees to it that one will be otherwise
-    /// (`DefaultMetadataUpdater.maybeUpdate`).
+    /// Sends a metadata request if one is due, or sets the timer for it (`DefaultMetadataUpdater.maybeUpdate`).
     fn maybe_update(&mut self, ctx: &mut Ctx<'_>) {
         if !self.is_open || self.in_progress.is_some() {
             return;
@@ -373,7 +373,7 @@ impl Network {
         self.ask_for_metadata(ctx);
     }
 
-    /// Without a node, or with one that is being dialled, the next event of a channel leads here again.
+    /// Sends a metadata request. If no node is ready, the next channel event triggers another attempt.
     fn ask_for_metadata(&mut self, ctx: &mut Ctx<'_>) {
         if self.recovery.is_on() {
             self.recovery.tries(ctx.now);
@@ -387,7 +387,7 @@ impl Network {
         }
     }
 
-    /// Looks up the bootstrap servers again if no broker can be asked, or has answered for too long.
+    /// Rebootstraps if no broker is available, or none has responded for too long.
     fn recover(&mut self, ctx: &mut Ctx<'_>) -> Vec<NetworkEvent> {
         let wants = self.is_update_due(ctx.now);
         if wants {
@@ -402,7 +402,7 @@ impl Network {
             return Vec::new();
         }
         if self.recovery.leads_elsewhere {
-            // Its next life is one in that cluster.
+            // The next incarnation starts in the other cluster.
             self.is_open = false;
             ctx.exit("the name of its bootstrap servers leads to another cluster");
             return Vec::new();
@@ -431,7 +431,8 @@ impl Network {
         events
     }
 
-    /// Whether no broker that it knows is connected, being dialled, or may be dialled now (`hasNodeAvailableOrConnectionReady`).
+    /// Returns whether every known broker is disconnected and in reconnect backoff
+    /// (`hasNodeAvailableOrConnectionReady`).
     fn is_at_a_loss(&self) -> bool {
         let nodes = self.metadata.nodes();
         let is_of_use = |node: Node| {
@@ -441,8 +442,8 @@ impl Network {
         !nodes.is_empty() && !nodes.iter().any(|broker| is_of_use(Node::Broker(*broker)))
     }
 
-    /// `NetworkClient.leastLoadedNode`: a connected node with the fewest requests under way, else one being dialled, else
-    /// the one whose last attempt is longest ago. The search begins at a random node.
+    /// Picks the connected node with the fewest in-flight requests, else a connecting one, else the one tried least
+    /// recently (`NetworkClient.leastLoadedNode`). The search starts at a random node.
     fn least_loaded(&mut self, ctx: &mut Ctx<'_>) -> Option<Node> {
         for broker in 0..self.metadata.nodes().len() {
             let broker = self.metadata.nodes()[broker];

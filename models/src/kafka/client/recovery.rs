@@ -1,4 +1,4 @@
-//! What a client does that gets no answer from any broker it knows (`metadata.recovery.strategy`, KIP-899 and KIP-1102).
+//! Client recovery when no known broker responds (`metadata.recovery.strategy`, KIP-899 and KIP-1102).
 
 use crate::options::OptionValue;
 use crate::time::{Instant, Span};
@@ -6,9 +6,9 @@ use crate::time::{Instant, Span};
 /// `metadata.recovery.strategy`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 pub enum RecoveryStrategy {
-    /// It goes on asking the brokers of its last metadata.
+    /// Keep trying the brokers from the last metadata.
     None,
-    /// It looks up its bootstrap servers again, and begins with them.
+    /// Resolve the bootstrap servers again and start over with them.
     Rebootstrap,
 }
 
@@ -30,14 +30,14 @@ impl OptionValue for RecoveryStrategy {
     }
 }
 
-/// A client's way back to its bootstrap servers.
+/// Rebootstrap state of a client.
 #[derive(Clone, Copy, Debug, Default, Hash)]
 pub(in crate::kafka) struct Recovery {
-    /// For how long it may try to get metadata in vain; `None` if it never looks up its bootstrap servers again.
+    /// Time without metadata after which the client rebootstraps; `None` if it never does.
     patience: Option<Span>,
-    /// Since when it tries.
+    /// Start of the current attempt to get metadata.
     since: Option<Instant>,
-    /// The name of its bootstrap servers leads to another cluster by now.
+    /// Whether the bootstrap DNS name now resolves to another cluster.
     pub(in crate::kafka) leads_elsewhere: bool,
 }
 
@@ -47,27 +47,27 @@ impl Recovery {
         Self { patience, ..Self::default() }
     }
 
-    /// Whether it would look up its bootstrap servers again.
+    /// Returns whether rebootstrapping is enabled.
     pub(in crate::kafka) const fn is_on(&self) -> bool {
         self.patience.is_some()
     }
 
-    /// Metadata are wanted now, if they were not before.
+    /// Starts the clock for a metadata attempt, unless it is already running.
     pub(in crate::kafka) fn tries(&mut self, now: Instant) {
         self.since.get_or_insert(now);
     }
 
-    /// Metadata have come.
+    /// Records that metadata arrived.
     pub(in crate::kafka) const fn succeeded(&mut self) {
         self.since = None;
     }
 
-    /// It has begun anew with its bootstrap servers.
+    /// Records a rebootstrap.
     pub(in crate::kafka) const fn restarted(&mut self, now: Instant) {
         self.since = Some(now);
     }
 
-    /// When it gives up the brokers that it knows, if nothing comes meanwhile: the first millisecond after the trigger.
+    /// Returns when the client rebootstraps unless metadata arrive: 1 ms after the trigger time.
     pub(in crate::kafka) fn due(&self) -> Option<Instant> {
         Some(self.since? + self.patience? + Span::from_ms(1))
     }

@@ -1,4 +1,4 @@
-//! What an operator does by hand with `zookeeper-shell`: a session of its own for one command.
+//! Manual operations with `zookeeper-shell`, each in its own session.
 
 use crate::id::Address;
 use crate::kafka::znode;
@@ -11,11 +11,11 @@ use crate::zk::protocol::{ANY_VERSION, Op, ZkError};
 /// `-timeout` of `ZooKeeperMain`.
 const SESSION_TIMEOUT: Span = Span::from_secs(30);
 
-/// A shell; closed while there is no command.
+/// A ZooKeeper shell. It has a session only while a command is running.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct ZooKeeperShell {
     servers: std::sync::Arc<[Address]>,
-    /// The number of the last handle.
+    /// Id of the last ZooKeeper handle.
     handles: u32,
     zk: Option<ZooKeeper>,
 }
@@ -25,7 +25,8 @@ impl ZooKeeperShell {
         Self { servers, handles: 0, zk: None }
     }
 
-    /// `delete /controller`: what operators do to have a controller elected. Ignored while the last command is under way.
+    /// Runs `delete /controller`, which operators use to force a controller election. Ignored while a command is
+    /// running.
     pub(super) fn delete_controller(&mut self, ctx: &mut Ctx<'_>) {
         if self.zk.as_ref().is_some_and(ZooKeeper::is_alive) || self.servers.is_empty() {
             return;
@@ -46,7 +47,7 @@ impl ZooKeeperShell {
         self.act(ctx, out);
     }
 
-    /// Takes an input if it is the session's; gives it back if not.
+    /// Handles an input of the shell's session, and returns any other input.
     pub(super) fn on_input(&mut self, ctx: &mut Ctx<'_>, input: In) -> Option<In> {
         let Some(zk) = &mut self.zk else { return Some(input) };
         let mut out = Vec::new();
@@ -66,7 +67,7 @@ impl ZooKeeperShell {
         while !events.is_empty() {
             for event in std::mem::take(&mut events) {
                 match event {
-                    // Nobody knows whether it was done: once more, which at worst finds nothing, or the next one's node.
+                    // The outcome is unknown, so retry. At worst this finds no znode, or deletes the next controller's.
                     ZkClientEvent::Reply { result: Err(ZkError::ConnectionLoss), .. } => {
                         zk.submit(ctx, delete(), &mut events);
                     }

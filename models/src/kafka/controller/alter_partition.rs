@@ -1,4 +1,4 @@
-//! `processAlterPartition` (KIP-497): leaders ask, the controller checks against its cache and writes.
+//! `processAlterPartition` (KIP-497): the controller validates a leader's ISR change against its cache and writes it.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +21,7 @@ pub(super) struct Alteration {
     writes: Vec<(TopicPartition, LeaderAndIsr)>,
     /// Partitions that are to be read again.
     written: Vec<TopicPartition>,
-    /// Writes that met another version: another's, or that of their own first attempt.
+    /// Writes that hit a version conflict, with another writer or with their own first attempt.
     unclear: Vec<(TopicPartition, LeaderAndIsr)>,
 }
 
@@ -47,7 +47,7 @@ impl KafkaController {
             unclear: Vec::new(),
         };
         for item in &request.partitions {
-            match self.judge(request.broker, item) {
+            match self.validate_change(request.broker, item) {
                 Judgement::Write(state) => alteration.writes.push((item.partition, state)),
                 Judgement::Answer(answer) => {
                     alteration.answers.insert(item.partition, answer);
@@ -56,12 +56,13 @@ impl KafkaController {
         }
         let epoch = self.context.epoch;
         let ops = alteration.writes.iter().map(|(partition, state)| write_state(*partition, state, epoch)).collect();
-        // Everything is caught here, a lost fence too: a zombie does not resign on an AlterPartition.
+        // Kafka catches every exception here, including a failed epoch check, so a zombie does not resign on
+        // AlterPartition.
         self.thread.push([Frame::Guard(Guard::AlterPartition(origin))]);
         self.ask_fenced(io, ops, Then::AlterWrites(alteration));
     }
 
-    fn judge(&self, leader: BrokerId, item: &AlterPartitionItem) -> Judgement {
+    fn validate_change(&self, leader: BrokerId, item: &AlterPartitionItem) -> Judgement {
         let refuse = |error| Judgement::Answer(Err(error));
         let Some(leadership) = self.context.leadership(item.partition) else {
             return refuse(ErrorCode::UnknownTopicOrPartition);
@@ -75,14 +76,14 @@ impl KafkaController {
             recovering: item.recovering,
         };
         if wished.partition_epoch > current.partition_epoch || wished.leader_epoch > current.leader_epoch {
-            // The leader has heard of a newer controller than this one.
+            // The leader has seen a newer controller than this one.
             return refuse(ErrorCode::NotController);
         }
         if wished.leader_epoch < current.leader_epoch {
             return refuse(ErrorCode::FencedLeaderEpoch);
         }
         if wished == (LeaderAndIsr { partition_epoch: wished.partition_epoch, ..current.clone() }) {
-            // `equalsAllowStalePartitionEpoch`: a retry of what has been done.
+            // `equalsAllowStalePartitionEpoch`: a retry of a change that was already applied.
             return Judgement::Answer(Ok(current.clone()));
         }
         if wished.partition_epoch < current.partition_epoch {
@@ -117,7 +118,7 @@ impl KafkaController {
                     continue;
                 }
                 Err(ZkError::BadVersion) => Err(ErrorCode::InvalidUpdateVersion),
-                // `Errors.forException` knows no KeeperException.
+                // `Errors.forException` has no mapping for KeeperException.
                 _ => Err(ErrorCode::UnknownServerError),
             };
             alteration.answers.insert(partition, answer);
@@ -127,7 +128,8 @@ impl KafkaController {
         Ok(())
     }
 
-    /// The cache is refreshed from ZooKeeper, everybody gets UpdateMetadata, the leader its answer. LeaderAndIsr is not sent.
+    /// Refreshes the cache from ZooKeeper, sends UpdateMetadata to all brokers, and responds to the leader.
+    /// LeaderAndIsr is not sent.
     pub(super) fn on_alter_refresh(
         &mut self,
         io: &mut Io<'_, '_>,
@@ -136,7 +138,7 @@ impl KafkaController {
     ) -> Result<(), Failure> {
         self.learn_states(&alteration.written, results)?;
         for (partition, wished) in std::mem::take(&mut alteration.unclear) {
-            // The first answer was lost with the connection, and the repeated write met the version that the first had made.
+            // The first response was lost with the connection, and the retry conflicted with the first write.
             let stored = self.context.leadership(partition).map(|leadership| leadership.state.clone());
             let own =
                 stored.filter(|stored| LeaderAndIsr { partition_epoch: stored.partition_epoch, ..wished } == *stored);

@@ -1,4 +1,4 @@
-//! `processBrokerChange`, `processTopicChange` and what follows from brokers that come and go.
+//! `processBrokerChange` and `processTopicChange`: handling of broker start-ups, broker failures and new topics.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +14,7 @@ use crate::kafka::protocol::ErrorCode;
 use crate::kafka::znode;
 use crate::zk::protocol::{Op, OpResult, ZkError};
 
-/// Why the registered brokers are read.
+/// Reason for reading the registered brokers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum BrokersFor {
     /// `initializeControllerContext`.
@@ -24,8 +24,8 @@ pub(super) enum BrokersFor {
 }
 
 impl KafkaController {
-    /// `getAllBrokerAndEpochsInCluster`: the children, with the watch armed again, then each node. The data watches of
-    /// `BrokerModifications` are left out: endpoints never change in the model.
+    /// Lists the broker znodes, re-arming the watch, and reads each (`getAllBrokerAndEpochsInCluster`). The data
+    /// watches of `BrokerModifications` are omitted because endpoints never change in the model.
     pub(super) fn read_brokers(&mut self, io: &mut Io<'_, '_>, purpose: BrokersFor) {
         let list = Op::GetChildren { path: znode::BROKER_IDS.into(), watch: true };
         self.ask(io, vec![list], Then::BrokerIds(purpose));
@@ -58,7 +58,7 @@ impl KafkaController {
                 Ok(OpResult::Data { stat, .. }) => {
                     registered.insert(*id, stat.czxid.0.cast_signed());
                 }
-                // It went between the two reads.
+                // The znode was deleted between the two reads.
                 Err(ZkError::NoNode) => {}
                 other => return Err(unexpected(Some(other))),
             }
@@ -79,7 +79,7 @@ impl KafkaController {
             registered.iter().filter(|(id, epoch)| wanted(id, **epoch)).map(|(id, epoch)| (*id, *epoch)).collect()
         };
         let new = select(&|id, _| !known.contains_key(id));
-        // KIP-380: a node that went and came back between two reads betrays itself by its czxid.
+        // KIP-380: a higher czxid reveals a broker that restarted between two reads.
         let compared = !self.defects.has(Defect::NoBrokerGeneration);
         let bounced = select(&|id, epoch| compared && known.get(id).is_some_and(|before| epoch > *before));
         let dead: BTreeSet<BrokerId> = known.keys().copied().filter(|id| !registered.contains_key(id)).collect();
@@ -141,7 +141,7 @@ impl KafkaController {
         self.thread.call(Call::ReplicasBecomeOffline(groups));
     }
 
-    /// `onReplicasBecomeOffline`: leaders are elected before the dead leave the ISRs.
+    /// `onReplicasBecomeOffline`: new leaders are elected before the offline replicas are removed from the ISRs.
     pub(super) fn replicas_become_offline(&mut self, groups: ReplicaGroups) {
         let led_by_dead = self.context.with_offline_leader();
         self.partitions_offline(&led_by_dead);
@@ -155,7 +155,7 @@ impl KafkaController {
         ]);
     }
 
-    /// A broker without replicas died and no leader changed: nothing has told the others yet.
+    /// Announces the failure of a broker without replicas, unless an election has already sent UpdateMetadata.
     pub(super) fn update_metadata_unless_elected(&mut self, io: &mut Io<'_, '_>) {
         if !self.elected_some {
             let everybody = self.context.live_brokers.keys().copied().collect();
@@ -163,7 +163,7 @@ impl KafkaController {
         }
     }
 
-    /// `sendUpdateMetadataRequest`, through the controller's own batch, which is always empty in between.
+    /// `sendUpdateMetadataRequest`. Uses a new batch, since the controller's own is always empty between calls.
     pub(super) fn send_update_metadata(
         &mut self,
         io: &mut Io<'_, '_>,
@@ -175,8 +175,8 @@ impl KafkaController {
         batch.flush(io.ctx, self.broker, &self.context, &mut self.channels);
     }
 
-    /// `processLeaderAndIsrResponseReceived`. A refusal of the whole request, also for a stale controller epoch, was logged
-    /// and forgotten before.
+    /// `processLeaderAndIsrResponseReceived`. Responses with a top-level error, including a stale controller epoch, are
+    /// only logged and never reach this function.
     pub(super) fn leader_and_isr_answered(&mut self, broker: BrokerId, partitions: &[(TopicPartition, ErrorCode)]) {
         let mut newly_offline = Vec::new();
         for (partition, error) in partitions {

@@ -19,18 +19,18 @@ pub(super) struct ControllerChannelManager {
     threads: BTreeMap<BrokerId, RequestSendThread>,
 }
 
-/// `RequestSendThread`: sends the head of its queue again and again until it is answered. A broker that cannot be reached
-/// blocks its own queue only, and gets all of it, in order and as it was written, once it can be reached.
+/// `RequestSendThread`: retries the head of its queue until it is answered. An unreachable broker blocks only its own
+/// queue, and receives all of it, in order and unchanged, once it is reachable again.
 #[derive(Clone, Debug, Hash)]
 struct RequestSendThread {
     channel: Channel,
     queue: VecDeque<Request>,
-    /// Whether the head is under way.
+    /// Whether the head is in flight.
     sent: bool,
 }
 
-/// The pause of a send thread after any failure (`RequestSendThread.backoff`). The connection is forgotten with its
-/// back-off, so this is the whole wait.
+/// Backoff of a send thread after any failure (`RequestSendThread.backoff`). The connection's own backoff state is
+/// discarded, so this is the total wait.
 const PAUSE: Span = Span::from_ms(100);
 
 impl ControllerChannelManager {
@@ -40,7 +40,7 @@ impl ControllerChannelManager {
 
     /// Starts a send thread, unless there is one.
     pub(super) fn add_broker(&mut self, broker: BrokerId) {
-        // A broker that the deployment does not know cannot have registered, except by an operator's hand: no thread.
+        // An unknown broker can only have been registered manually, and gets no thread.
         let Some(address) = self.addresses.get(&broker) else { return };
         let socket_timeout = Span::from_ms(self.config.controller_socket_timeout_ms.into());
         let limits = ChannelLimits::of_blocking_thread(&self.config, socket_timeout, PAUSE);
@@ -65,7 +65,7 @@ impl ControllerChannelManager {
         }
     }
 
-    /// Queues a request. Dropped if there is no thread for the broker, with a warning in the real log.
+    /// Queues a request. Drops it if the broker has no thread; Kafka logs a warning.
     pub(super) fn send(&mut self, ctx: &mut Ctx<'_>, broker: BrokerId, request: Request) {
         if let Some(thread) = self.threads.get_mut(&broker) {
             thread.queue.push_back(request);
@@ -73,7 +73,7 @@ impl ControllerChannelManager {
         }
     }
 
-    /// TotalQueueSize. The real thread has taken the head off its queue, sent or not.
+    /// Returns TotalQueueSize. The head is not counted, because Kafka's thread has already dequeued it.
     pub(super) fn total_queued(&self) -> u64 {
         self.threads.values().map(|thread| thread.queue.len().saturating_sub(1) as u64).sum()
     }
@@ -83,13 +83,13 @@ impl ControllerChannelManager {
         self.threads.values().any(|thread| thread.channel.conn() == Some(conn))
     }
 
-    /// Requests queued for a broker, the one under way included.
+    /// Returns the requests queued for a broker, including the one in flight.
     #[cfg(test)]
     pub(super) fn queued(&self, broker: BrokerId) -> impl Iterator<Item = &Request> {
         self.threads.get(&broker).into_iter().flat_map(|thread| &thread.queue)
     }
 
-    /// Something happened on a connection. Returns the answer if it was one.
+    /// Handles a connection event. Returns the broker's response, if the event carried one.
     pub(super) fn on_conn(&mut self, ctx: &mut Ctx<'_>, input: ConnInput) -> Option<(BrokerId, Response)> {
         let conn = input.conn();
         let broker = *self.threads.iter().find(|(_, thread)| thread.channel.conn() == Some(conn))?.0;
@@ -97,20 +97,20 @@ impl ControllerChannelManager {
         self.on_event(ctx, broker, event)
     }
 
-    /// A channel's timer fired.
+    /// Handles a channel's timer.
     pub(super) fn on_timer(&mut self, ctx: &mut Ctx<'_>, timer: ChannelTimer) {
         let ChannelId::ControllerTo(broker) = timer.channel else { return };
         let Some(thread) = self.threads.get_mut(&broker) else { return };
         let event = thread.channel.on_timer(ctx, timer.kind);
         let answer = self.on_event(ctx, broker, event);
-        assert!(answer.is_none(), "a timer answers nothing");
+        assert!(answer.is_none(), "a timer cannot produce a response");
     }
 
     fn on_event(&mut self, ctx: &mut Ctx<'_>, broker: BrokerId, event: ChannelEvent) -> Option<(BrokerId, Response)> {
         let thread = self.threads.get_mut(&broker)?;
         let answer = match event {
             ChannelEvent::Response { response, .. } => {
-                assert!(thread.sent, "an answer needs a request");
+                assert!(thread.sent, "response without a request in flight");
                 thread.sent = false;
                 thread.queue.pop_front();
                 Some((broker, response))

@@ -1,4 +1,4 @@
-//! `ControllerContext`: what the active controller believes of the cluster. Nothing of it outlives a resignation.
+//! `ControllerContext`: the active controller's view of the cluster. It is discarded on resignation.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::id::{BrokerId, Topic, TopicPartition};
 use crate::kafka::protocol::{LeaderAndIsr, PartitionLeadership};
 
-/// `PartitionState`, without `NonExistentPartition`, which is absence here.
+/// `PartitionState`. `NonExistentPartition` is represented by the absence of an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum PartitionState {
     /// Has an assignment, but never had a leader.
@@ -17,18 +17,18 @@ pub(super) enum PartitionState {
     Offline,
 }
 
-/// `ReplicaState`; topics are not deleted in the model, so of the deletion states only the initial one is left.
+/// `ReplicaState`. The model never deletes topics, so only the initial deletion state remains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum ReplicaState {
     /// Before the first transition.
     NonExistent,
     /// To be created by its broker.
     New,
-    /// Told to its broker.
+    /// Its broker has been sent the partition's state.
     Online,
     /// Its broker or disk is gone.
     Offline,
-    /// What start-up assumes of a replica that is not online.
+    /// The state that controller start-up gives a replica that is not online.
     DeletionIneligible,
 }
 
@@ -50,18 +50,18 @@ pub(super) struct PartitionInfo {
     pub(super) leadership: Option<Leadership>,
 }
 
-/// See the module.
+/// The controller's cache of brokers, topics and partition states.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct ControllerContext {
-    /// Own epoch, 0 while not controller.
+    /// This controller's epoch; 0 while it is not active.
     pub(super) epoch: i32,
-    /// Version of `/controller_epoch` after the own election: the token that fences writes.
+    /// Version of `/controller_epoch` after this controller's election, which fences its writes.
     pub(super) epoch_zk_version: i32,
     /// Registered brokers with their epochs, as last read.
     pub(super) live_brokers: BTreeMap<BrokerId, i64>,
-    /// Of these, the ones that have asked for a controlled shutdown.
+    /// Live brokers that have requested a controlled shutdown.
     pub(super) shutting_down: BTreeSet<BrokerId>,
-    /// Alive, but set aside until the state machines have started; empty except during a failover. See
+    /// Live brokers held back until the state machines have started; empty except during a failover. See
     /// [`crate::defect::Defect::UnnoticedRestart`].
     pub(super) unnoticed_restarts: BTreeMap<BrokerId, i64>,
     /// Topics as last read.
@@ -75,29 +75,29 @@ pub(super) struct ControllerContext {
 }
 
 impl ControllerContext {
-    /// Every partition, in order.
+    /// Returns all partitions, in order.
     pub(super) fn partitions(&self) -> &BTreeMap<TopicPartition, PartitionInfo> {
         &self.partitions
     }
 
-    /// One partition.
+    /// Returns a partition.
     pub(super) fn partition(&self, partition: TopicPartition) -> Option<&PartitionInfo> {
         self.partitions.get(&partition)
     }
 
-    /// One partition, to be changed.
+    /// Returns a partition mutably.
     pub(super) fn partition_mut(&mut self, partition: TopicPartition) -> Option<&mut PartitionInfo> {
         self.changed = true;
         Arc::make_mut(&mut self.partitions).get_mut(&partition)
     }
 
-    /// Every partition, to be changed.
+    /// Iterates mutably over all partitions.
     pub(super) fn partitions_mut(&mut self) -> impl Iterator<Item = (TopicPartition, &mut PartitionInfo)> {
         self.changed = true;
         Arc::make_mut(&mut self.partitions).iter_mut().map(|(partition, info)| (*partition, info))
     }
 
-    /// Learns an assignment (`updatePartitionFullReplicaAssignment`). A partition that is known keeps its states.
+    /// Adds an assignment (`updatePartitionFullReplicaAssignment`). An existing partition keeps its state.
     pub(super) fn assign(&mut self, partition: TopicPartition, replicas: Arc<[BrokerId]>) {
         self.changed = true;
         Arc::make_mut(&mut self.partitions).entry(partition).or_insert_with(|| PartitionInfo {
@@ -126,7 +126,7 @@ impl ControllerContext {
         self.partitions.get(&partition)?.leadership.as_ref()
     }
 
-    /// What a LeaderAndIsr or UpdateMetadata request says of the partition.
+    /// Returns the partition's entry for a LeaderAndIsr or UpdateMetadata request.
     pub(super) fn describe(&self, partition: TopicPartition, is_new: bool) -> Option<PartitionLeadership> {
         let info = self.partitions.get(&partition)?;
         let Leadership { state, controller_epoch } = info.leadership.clone()?;

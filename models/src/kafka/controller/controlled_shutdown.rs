@@ -1,5 +1,5 @@
-//! `processControlledShutdown` (KAFKA-340, KIP-380): a broker that is about to stop hands its leaderships over and leaves the
-//! ISRs before it goes.
+//! `processControlledShutdown` (KAFKA-340, KIP-380): moves a stopping broker's leaderships away and removes it from the
+//! ISRs.
 
 use super::KafkaController;
 use super::context::{ReplicaGroups, ReplicaState};
@@ -10,7 +10,8 @@ use crate::id::{BrokerId, TopicPartition};
 use crate::kafka::protocol::{ErrorCode, Origin, Response};
 
 impl KafkaController {
-    /// `doControlledShutdown` up to the elections. Whatever is thrown is answered; a lost fence makes nobody resign here.
+    /// `doControlledShutdown` up to the elections. Any exception becomes an error response, so a failed epoch check
+    /// does not cause a resignation.
     pub(super) fn controlled_shutdown(
         &mut self,
         io: &mut Io<'_, '_>,
@@ -20,7 +21,7 @@ impl KafkaController {
     ) {
         let refusal = match self.context.live_brokers.get(&broker) {
             _ if !self.is_active() => Some(ErrorCode::StaleControllerEpoch),
-            // `liveBrokerIdAndEpochs(id)` throws NoSuchElementException before the existence is looked at.
+            // `liveBrokerIdAndEpochs(id)` throws NoSuchElementException before the existence check.
             None => Some(ErrorCode::UnknownServerError),
             Some(known) if broker_epoch < *known => Some(ErrorCode::StaleBrokerEpoch),
             Some(_) => None,
@@ -44,7 +45,7 @@ impl KafkaController {
         ]);
     }
 
-    /// What the broker follows it is told to stop following, and it leaves those ISRs.
+    /// Sends StopReplica for the partitions that the broker follows, and removes it from their ISRs.
     pub(super) fn stop_following(&mut self, io: &mut Io<'_, '_>, broker: BrokerId, partitions: Vec<TopicPartition>) {
         let mut batch = RequestBatch::default();
         for partition in &partitions {
@@ -57,7 +58,8 @@ impl KafkaController {
         }
     }
 
-    /// Which replicated partitions it still leads: the broker asks again until there are none.
+    /// Responds with the number of replicated partitions that the broker still leads. The broker retries until it is
+    /// zero.
     pub(super) fn answer_controlled_shutdown(&mut self, io: &mut Io<'_, '_>, origin: Origin, broker: BrokerId) {
         let led = self.context.partitions().values().filter(|info| {
             info.replicas.len() > 1 && info.leadership.as_ref().is_some_and(|l| l.state.leader == Some(broker))

@@ -1,4 +1,4 @@
-//! Which method handles an event, a call of the stack, or an answer of ZooKeeper.
+//! Dispatch of events, stack calls and ZooKeeper responses to their handlers.
 
 use super::KafkaController;
 use super::broker_changes::BrokersFor;
@@ -90,7 +90,7 @@ impl KafkaController {
         Ok(())
     }
 
-    /// Goes on where the thread blocked.
+    /// Resumes the event thread at the point where it blocked.
     pub(super) fn resume(
         &mut self,
         io: &mut Io<'_, '_>,

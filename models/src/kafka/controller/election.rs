@@ -1,4 +1,4 @@
-//! `kafka.controller.Election`: who is to lead, as pure functions of an assignment and a state.
+//! `kafka.controller.Election`: leader election as pure functions of an assignment and a partition state.
 
 use crate::id::{BrokerId, TopicPartition};
 use crate::kafka::protocol::LeaderAndIsr;
@@ -16,18 +16,19 @@ pub(super) enum Strategy {
     ControlledShutdown,
 }
 
-/// The outcome of an election: the state to be written, and who is to be told by LeaderAndIsr.
+/// Result of an election: the state to write and the recipients of LeaderAndIsr.
 pub(super) struct Elected {
     pub(super) state: LeaderAndIsr,
     pub(super) recipients: Vec<BrokerId>,
 }
 
-/// Whether the ISR has a member that is online; if not, only an unclean election can help.
+/// Returns whether any ISR member is online. If none is, only an unclean election is possible.
 pub(super) fn has_live_isr(context: &ControllerContext, partition: TopicPartition, state: &LeaderAndIsr) -> bool {
     state.isr.iter().any(|broker| context.is_online(*broker, partition))
 }
 
-/// Elects a leader, or nobody. The leader epoch rises by one; `partition_epoch` stays the one read, which the write expects.
+/// Elects a leader, if there is a candidate, and increments the leader epoch. `partition_epoch` keeps the value read,
+/// for the conditional write.
 pub(super) fn elect(
     context: &ControllerContext,
     partition: TopicPartition,
@@ -47,7 +48,7 @@ pub(super) fn elect(
                 return Some(Elected { state, recipients: live });
             }
             let leader = *live.first().filter(|_| unclean)?;
-            // KIP-704: the leader recovers alone before anybody joins it.
+            // KIP-704: the leader recovers alone before any follower joins the ISR.
             let state = LeaderAndIsr {
                 leader: Some(leader),
                 leader_epoch: epoch,

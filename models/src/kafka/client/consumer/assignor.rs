@@ -1,5 +1,5 @@
-//! `ConsumerPartitionAssignor`: how the leader of a group divides partitions. All members of a group read the same topics
-//! here, as instances of one application do.
+//! `ConsumerPartitionAssignor`: partition assignment by the group leader. In the model all members subscribe to the
+//! same topics, as instances of one application do.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -8,7 +8,7 @@ use crate::id::{MemberId, Topic, TopicPartition};
 use crate::kafka::config::Strategy;
 use crate::kafka::group::messages::{Assignment, Subscription};
 
-/// Divides `partitions`, sorted, among the members.
+/// Assigns the sorted `partitions` to the members.
 pub(super) fn assign(
     strategy: Strategy,
     members: &[(MemberId, Subscription)],
@@ -40,7 +40,7 @@ pub(super) fn assign(
     shares.into_iter().map(|(id, share)| (id, Arc::from(share))).collect()
 }
 
-/// `RangeAssignor`: a run of equal length to each, one more to the first ones.
+/// `RangeAssignor`: equal contiguous ranges, with one extra partition for the first members.
 fn range(
     partitions: &[TopicPartition],
     readers: &BTreeSet<MemberId>,
@@ -55,8 +55,8 @@ fn range(
     }
 }
 
-/// `AbstractStickyAssignor`, for equal subscriptions: nobody gets more than its quota, and everybody keeps what it had within
-/// that. What two claim is the first one's.
+/// `AbstractStickyAssignor` for equal subscriptions: each member keeps its partitions up to its quota. A partition
+/// claimed by two members goes to the first.
 fn sticky(
     members: &[(MemberId, Subscription)],
     partitions: &[TopicPartition],

@@ -1,4 +1,4 @@
-//! Positions of a group: fetched after an assignment, committed in the background or after processing
+//! A group's offsets: fetched after an assignment, and committed automatically or after processing
 //! (`ConsumerCoordinator`).
 
 use std::collections::BTreeMap;
@@ -15,7 +15,7 @@ use crate::time::Span;
 use crate::world::Ctx;
 
 impl KafkaConsumer {
-    /// `refreshCommittedOffsetsIfNeeded`: where the group left off.
+    /// Fetches the committed offsets of partitions without a position (`refreshCommittedOffsetsIfNeeded`).
     pub(super) fn fetch_committed(&mut self, ctx: &mut Ctx<'_>, member: &mut Member, channel: Node) {
         if member.fetch.is_some() || !member.lacks_positions {
             return;
@@ -57,7 +57,7 @@ impl KafkaConsumer {
             match positions.get(id).copied().flatten() {
                 Some(Position { offset, leader_epoch }) => {
                     state.seek(offset, leader_epoch);
-                    // `seekUnvalidated`: whether the leader's history still holds it is to be asked (KIP-320).
+                    // `seekUnvalidated`: the offset must be validated against the leader's log (KIP-320).
                     if leader_epoch.is_some() {
                         state.phase = Phase::Validate;
                     }
@@ -68,7 +68,7 @@ impl KafkaConsumer {
         }
     }
 
-    /// Commits if it is time to: in the background every `auto.commit.interval.ms`, else what was processed.
+    /// Commits if due: every `auto.commit.interval.ms` with auto-commit, otherwise after records were processed.
     pub(super) fn maybe_commit(&mut self, ctx: &mut Ctx<'_>, member: &mut Member, channel: Node) {
         if member.commit.is_some() {
             return;
@@ -83,7 +83,7 @@ impl KafkaConsumer {
         }
     }
 
-    /// Sends all positions. Returns whether there were any.
+    /// Commits all positions. Returns whether there were any.
     pub(super) fn commit(&mut self, ctx: &mut Ctx<'_>, member: &mut Member, channel: Node) -> bool {
         let offsets = self.consumed(member);
         let Some(membership) = member.membership().filter(|_| !offsets.is_empty()) else { return false };
@@ -108,7 +108,7 @@ impl KafkaConsumer {
             self.let_go(ctx, member);
             return;
         }
-        // A generation that has changed meanwhile is not put in question by an answer about the old one.
+        // An error about an earlier generation does not invalidate the current one.
         let current = member.generation == Some(commit.generation);
         self.commit_failed(ctx, member, &commit, error);
         match error {
@@ -123,7 +123,7 @@ impl KafkaConsumer {
         }
     }
 
-    /// A commit came to nothing, as far as the member knows: one that may succeed later is tried again.
+    /// Handles a commit that failed from the member's point of view, and schedules a retry if the error is retriable.
     pub(super) fn commit_failed(
         &mut self,
         ctx: &mut Ctx<'_>,

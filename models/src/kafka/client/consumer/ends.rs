@@ -1,4 +1,4 @@
-//! `KafkaConsumer.endOffsets`, asked again and again as lag monitors do.
+//! Periodic `KafkaConsumer.endOffsets` queries, as lag monitors make them.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use crate::observation::Observation;
 use crate::world::Ctx;
 
 impl KafkaConsumer {
-    /// Asks every leader to which a connection is ready for the ends of its partitions. Who is not there is asked next time.
+    /// Requests end offsets from every leader with a ready connection. Other leaders are skipped until the next call.
     pub fn ask_end_offsets(&mut self, ctx: &mut Ctx<'_>) {
         let mut queries: BTreeMap<BrokerId, Vec<OffsetQuery>> = BTreeMap::new();
         for index in 0..self.partitions.len() as u32 {
@@ -30,7 +30,7 @@ impl KafkaConsumer {
         }
     }
 
-    /// The ends were told.
+    /// Handles the response to an end offset query.
     pub(super) fn on_ends(&mut self, ctx: &mut Ctx<'_>, answers: &[OffsetAnswer]) {
         for answer in answers {
             if answer.error == ErrorCode::None {

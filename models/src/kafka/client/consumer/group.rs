@@ -1,5 +1,5 @@
-//! A consumer that subscribes: finds its coordinator, joins, divides the partitions if it leads, sends heartbeats
-//! (`AbstractCoordinator`). Rebalancing is eager: every partition is given up before a join.
+//! Group membership (`AbstractCoordinator`): finding the coordinator, joining, assigning partitions as group leader,
+//! and heartbeats. Rebalancing is eager: all partitions are revoked before a join.
 
 use std::sync::Arc;
 
@@ -14,11 +14,11 @@ use crate::observation::Observation;
 use crate::time::Span;
 use crate::world::Ctx;
 
-/// How much longer than a rebalance a JoinGroup may take (`JOIN_GROUP_TIMEOUT_LAPSE`).
+/// Margin added to the rebalance timeout for a JoinGroup request (`JOIN_GROUP_TIMEOUT_LAPSE`).
 const JOIN_LAPSE: Span = Span::from_secs(5);
 
 impl KafkaConsumer {
-    /// Does what the member can do now.
+    /// Advances the membership state machine and sets its timer.
     pub(super) fn run_member(&mut self, ctx: &mut Ctx<'_>) {
         let Some(mut member) = self.member.take() else { return };
         self.step(ctx, &mut member);
@@ -78,14 +78,14 @@ impl KafkaConsumer {
         if member.finding.is_some() || ctx.now < member.not_before {
             return;
         }
-        // Without a node, or with one that is being dialled, the next event of a channel leads here again.
+        // If no node is ready, the next channel event triggers another attempt.
         if let Some(node) = self.network.least_loaded_ready(ctx) {
             let request = Request::Group(Box::new(GroupRequest::FindCoordinator { group: member.group.clone() }));
             member.finding = Some((node, self.network.send(ctx, node, request)));
         }
     }
 
-    /// `markCoordinatorUnknown`: it is looked for again, and unless the connection is gone already it is closed.
+    /// Marks the coordinator as unknown, and closes its connection if `disconnect` (`markCoordinatorUnknown`).
     pub(super) fn lose_coordinator(&mut self, ctx: &mut Ctx<'_>, member: &mut Member, disconnect: bool) {
         let Some(old) = member.coordinator else { return };
         if disconnect {
@@ -97,17 +97,18 @@ impl KafkaConsumer {
         self.pause(ctx, member);
     }
 
-    /// `retry.backoff.ms`. Clients since 3.7 double it only within one `poll`, and begin anew in the next.
+    /// Backs off for `retry.backoff.ms`. Clients since 3.7 double the backoff only within one `poll`, and reset it in
+    /// the next.
     pub(super) fn pause(&self, ctx: &Ctx<'_>, member: &mut Member) {
         member.not_before = ctx.now + Span::from_ms(self.spec.config.retry_backoff_ms.into());
     }
 
-    /// `joinGroupIfNeeded`: a last commit, then everything is given up, then the join.
+    /// Commits one last time, revokes all partitions, then joins (`joinGroupIfNeeded`).
     fn prepare_join(&mut self, ctx: &mut Ctx<'_>, member: &mut Member, channel: Node) {
         if member.commit.is_some() {
             return;
         }
-        // The first subscription needs the topics' partitions; they are looked for until they are there.
+        // The first subscription needs the topics' partitions, so refresh the metadata until they appear.
         if (0..self.partitions.len() as u32).any(|index| !self.network.metadata.knows(index)) {
             self.network.request_update();
             self.pause(ctx, member);
@@ -126,7 +127,7 @@ impl KafkaConsumer {
         self.join(ctx, member, channel);
     }
 
-    /// The last commit of a generation has succeeded, or is not retried any more.
+    /// Revokes the partitions once the generation's last commit has succeeded or been abandoned.
     pub(super) fn let_go(&mut self, ctx: &mut Ctx<'_>, member: &mut Member) {
         if matches!(member.stage, Stage::Letting(_)) {
             member.stage = Stage::Unjoined;
@@ -142,7 +143,7 @@ impl KafkaConsumer {
         member.stage = Stage::Joining(self.network.send_within(ctx, channel, request, timeout));
     }
 
-    /// Gives all partitions up: `onPartitionsRevoked`, or `onPartitionsLost` if the generation is over.
+    /// Revokes all partitions: `onPartitionsRevoked`, or `onPartitionsLost` if the generation has ended.
     pub(super) fn revoke(&mut self, ctx: &mut Ctx<'_>, member: &mut Member) {
         let partitions = std::mem::take(&mut member.assigned);
         for index in partitions.iter().filter_map(|id| self.network.metadata.index(*id)).collect::<Vec<_>>() {
@@ -157,7 +158,7 @@ impl KafkaConsumer {
         ctx.observe(Observation::Revoked { group: member.group.clone(), generation, partitions, lost });
     }
 
-    /// An answer of the coordinator, or of whoever was asked for it.
+    /// Handles a response from the coordinator, or to FindCoordinator.
     pub(super) fn on_group_answer(&mut self, ctx: &mut Ctx<'_>, from: Node, correlation: u32, response: GroupResponse) {
         let Some(mut member) = self.member.take() else { return };
         match response {
@@ -185,7 +186,7 @@ impl KafkaConsumer {
         self.member = Some(member);
     }
 
-    /// A connection is gone that the member may have used.
+    /// Handles the loss of a connection that the member may have been using.
     pub(super) fn on_group_lost(&mut self, ctx: &mut Ctx<'_>, from: Node) {
         let Some(mut member) = self.member.take() else { return };
         if member.finding.is_some_and(|(node, _)| node == from) {
@@ -228,7 +229,7 @@ impl KafkaConsumer {
                     member.stage = Stage::Syncing(self.network.send(ctx, from, request));
                 }
             }
-            // The id is kept, and the join repeated at once.
+            // Keep the assigned id and rejoin immediately.
             Err(JoinRefused { error: ErrorCode::MemberIdRequired, member: id }) => member.id = id,
             Err(JoinRefused { error, .. }) => self.on_group_error(ctx, member, error),
         }
@@ -261,20 +262,20 @@ impl KafkaConsumer {
             ErrorCode::None => {
                 member.session_until = ctx.now + Span::from_ms(self.spec.config.session_timeout_ms.into());
             }
-            // It has a coordinator, so the session lives; the member joins with its next poll.
+            // The coordinator responded, so the session is alive. The member rejoins at its next poll.
             ErrorCode::RebalanceInProgress => {
                 member.session_until = ctx.now + Span::from_ms(self.spec.config.session_timeout_ms.into());
                 if member.stage == Stage::Stable {
                     member.stage = Stage::Unjoined;
                 }
             }
-            // The answer to a join or sync that is under way says the same.
+            // The JoinGroup or SyncGroup in flight will return the same error.
             _ if !matches!(member.stage, Stage::Stable | Stage::Letting(_)) => {}
             error => self.on_group_error(ctx, member, error),
         }
     }
 
-    /// What an error of the membership protocol means, whichever request it answers.
+    /// Handles a group protocol error from any request.
     pub(super) fn on_group_error(&mut self, ctx: &mut Ctx<'_>, member: &mut Member, error: ErrorCode) {
         match error {
             ErrorCode::NotCoordinator | ErrorCode::CoordinatorNotAvailable => {
@@ -282,7 +283,7 @@ impl KafkaConsumer {
             }
             ErrorCode::UnknownMemberId => member.forget_generation(false),
             ErrorCode::IllegalGeneration => member.forget_generation(true),
-            // A sync or join is repeated from the join on.
+            // A failed sync or join restarts with a new join.
             ErrorCode::RebalanceInProgress => {}
             _ => self.pause(ctx, member),
         }

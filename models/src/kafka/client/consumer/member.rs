@@ -1,5 +1,5 @@
-//! What a consumer knows of its group, and the requests to the coordinator that are under way (`AbstractCoordinator`,
-//! `ConsumerCoordinator`, `Heartbeat`).
+//! A consumer's group state and its in-flight coordinator requests (`AbstractCoordinator`, `ConsumerCoordinator`,
+//! `Heartbeat`).
 
 use std::sync::Arc;
 
@@ -11,23 +11,23 @@ use crate::kafka::config::ConsumerConfig;
 use crate::kafka::group::messages::{JoinGroup, Membership, Position, Subscription};
 use crate::time::{Instant, Span};
 
-/// How far the member is.
+/// Membership state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Stage {
     /// It has to join, for the first time or again.
     Unjoined,
-    /// It has to join again and commits once more before it lets go of its partitions (`onJoinPrepare`). The
-    /// commit is retried until this moment, the end of the rebalance timeout.
+    /// It must rejoin, and commits once more before revoking its partitions (`onJoinPrepare`). The commit is retried
+    /// until this instant, the end of the rebalance timeout.
     Letting(Instant),
-    /// JoinGroup is under way; its number.
+    /// JoinGroup is in flight, with this correlation id.
     Joining(u32),
-    /// SyncGroup is under way; its number.
+    /// SyncGroup is in flight, with this correlation id.
     Syncing(u32),
-    /// It reads.
+    /// It has an assignment and consumes.
     Stable,
 }
 
-/// A commit under way.
+/// An offset commit in flight.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct CommitUnderWay {
     pub(super) correlation: u32,
@@ -41,28 +41,28 @@ pub(super) struct Member {
     pub(super) group: Group,
     pub(super) topics: Arc<[Topic]>,
     pub(super) coordinator: Option<BrokerId>,
-    /// FindCoordinator is under way.
+    /// Node and correlation id of the FindCoordinator request in flight.
     pub(super) finding: Option<(Node, u32)>,
     pub(super) id: Option<MemberId>,
-    /// `None` before the first and after a lost one.
+    /// `None` before the first join and after the generation is lost.
     pub(super) generation: Option<i32>,
     pub(super) stage: Stage,
-    /// What it reads; empty between two generations.
+    /// The current assignment; empty between generations.
     pub(super) assigned: Arc<[TopicPartition]>,
-    /// What it read last, for the sticky assignor.
+    /// The previous assignment, for the sticky assignor.
     pub(super) owned: Arc<[TopicPartition]>,
     pub(super) heartbeat: Option<u32>,
     pub(super) commit: Option<CommitUnderWay>,
     pub(super) fetch: Option<u32>,
     /// Some assigned partition may still have no position.
     pub(super) lacks_positions: bool,
-    /// No request but heartbeats before.
+    /// End of the backoff. Only heartbeats are sent before it.
     pub(super) not_before: Instant,
     pub(super) heartbeat_due: Instant,
-    /// The session is taken for lost if no heartbeat is answered by then.
+    /// Deadline for a heartbeat response, after which the session is considered lost.
     pub(super) session_until: Instant,
     pub(super) commit_due: Instant,
-    /// Records were processed that are to be committed before the next poll, since when.
+    /// Time since which processed records have awaited the commit that precedes the next poll.
     pub(super) processed: Option<Instant>,
     pub(super) alarm: Alarm,
 }
@@ -92,12 +92,12 @@ impl Member {
         }
     }
 
-    /// Who it is, if it is in a generation.
+    /// Returns the member's identity, if it belongs to a generation.
     pub(super) fn membership(&self) -> Option<Membership> {
         Some(Membership { group: self.group.clone(), member: self.id?, generation: self.generation? })
     }
 
-    /// The request to join.
+    /// Builds the JoinGroup request.
     pub(super) fn join_request(&self, config: &ConsumerConfig) -> JoinGroup {
         JoinGroup {
             group: self.group.clone(),
@@ -109,12 +109,12 @@ impl Member {
         }
     }
 
-    /// Whether heartbeats are sent: the heartbeat thread rests while the member joins.
+    /// Returns whether heartbeats are sent. The heartbeat thread is paused while the member joins.
     pub(super) fn beats(&self) -> bool {
         matches!(self.stage, Stage::Syncing(_) | Stage::Stable | Stage::Letting(_)) && self.generation.is_some()
     }
 
-    /// `resetStateAndRejoin`: the coordinator does not know it any more.
+    /// Resets the generation after the coordinator has rejected it (`resetStateAndRejoin`).
     pub(super) fn forget_generation(&mut self, keep_id: bool) {
         self.generation = None;
         if !keep_id {
@@ -123,7 +123,7 @@ impl Member {
         self.stage = Stage::Unjoined;
     }
 
-    /// The coordinator is unknown now; what was under way will not be answered. Returns the commit that was.
+    /// Forgets the coordinator and the requests in flight to it. Returns the abandoned commit, if any.
     pub(super) fn lose_coordinator(&mut self) -> Option<CommitUnderWay> {
         self.coordinator = None;
         self.heartbeat = None;
@@ -134,13 +134,13 @@ impl Member {
         self.commit.take()
     }
 
-    /// The next moment at which time alone makes it act.
+    /// Returns the next time-driven deadline.
     pub(super) fn next_deadline(&self, now: Instant, auto_commit: bool) -> Option<Instant> {
         let beats = self.beats() && self.coordinator.is_some();
         let session = beats.then_some(self.session_until);
         let heartbeat = (beats && self.heartbeat.is_none()).then_some(self.heartbeat_due);
         let commit = (auto_commit && self.stage == Stage::Stable && self.commit.is_none()).then_some(self.commit_due);
-        // What is overdue waits for a connection or an answer.
+        // Overdue work is waiting for a connection or a response, not for a timer.
         [session, heartbeat, commit, Some(self.not_before)].into_iter().flatten().filter(|at| *at > now).min()
     }
 }

@@ -1,10 +1,10 @@
-//! `KafkaConsumer`, with assigned partitions or in a group. It reads as fast as brokers answer and its owner allows, and reports
-//! what it got. With assigned partitions it begins where it is told to, or where `auto.offset.reset` says, and commits nothing;
-//! in a group it reads its share from where the group left off ([`group`], [`commit`]).
+//! `KafkaConsumer`, with manually assigned partitions or in a group. It reads as fast as the brokers and its owner
+//! allow, and reports the records as observations. With manual assignment it starts at a given offset or according to
+//! `auto.offset.reset`, and never commits. In a group it resumes from the committed offsets ([`group`], [`commit`]).
 //!
-//! Each partition is in one [`Phase`] and stands with at most one broker, in one of the broker's lists (positions to
-//! look up, positions to validate, fetch session). A broker's lists are sent when its connection can take a request.
-//! Records may come from a follower that the leader names ([`preferred`], KIP-392); all else is the leader's.
+//! Each partition is in one [`Phase`] and is queued for at most one broker, in one of three lists: offset lookups,
+//! offset validations or the fetch session. A broker's lists are sent when its connection is ready. Records may come
+//! from a follower chosen by the leader ([`preferred`], KIP-392); all other requests go to the leader.
 
 mod application;
 mod assignor;
@@ -47,21 +47,21 @@ use crate::world::{Ctx, In, Timer};
 /// `max.in.flight.requests.per.connection` of the consumer's network client.
 const MAX_IN_FLIGHT: usize = 100;
 
-/// How a consumer came to its partitions.
+/// Assignment mode of a consumer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Subscribed {
-    /// They are assigned to it for good, and read from the earliest offset.
+    /// Partitions are assigned permanently, and read from the earliest offset.
     Manually,
-    /// It shares them with the other members of a group.
+    /// Partitions are shared with the other members of a group.
     In(Group),
 }
 
 /// Records that the owner has not taken yet, at consecutive offsets.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Fetched {
-    /// Where they stand.
+    /// The records' partition.
     pub partition: TopicPartition,
-    /// The offset of the first.
+    /// Offset of the first record.
     pub base_offset: u64,
     /// The records.
     pub values: Arc<[ValueId]>,
@@ -76,22 +76,22 @@ pub struct KafkaConsumer {
     brokers: SortedMap<BrokerId, Broker>,
     homeless: BTreeSet<u32>,
     waiting: BTreeSet<(Instant, u32)>,
-    /// When preferences for a follower end.
+    /// Expiry times of preferred read replicas.
     preferences: BTreeSet<(Instant, u32)>,
     retry: Alarm,
-    /// Questions for the ends of partitions that are under way.
+    /// End offset queries in flight.
     end_questions: BTreeSet<(BrokerId, u32)>,
-    /// Its part in a group.
+    /// Group membership state, if in a group.
     member: Option<Box<Member>>,
     started: bool,
     /// Nothing is fetched or delivered during the last commit before a rejoin (`markPendingRevocation`, KAFKA-14196).
     revoking: bool,
-    /// What the owner has not taken yet. Without it, records count as processed as soon as they are here.
+    /// Records that the owner has not taken yet. Without a buffer, records count as processed on arrival.
     buffer: Option<Vec<Fetched>>,
 }
 
 impl KafkaConsumer {
-    /// A consumer that has not started.
+    /// Creates a consumer that has not started.
     pub fn new(spec: ClientSpec<ConsumerConfig>, subscribed: &Subscribed) -> Self {
         let spec = spec.sorted();
         let (state, member) = match subscribed {
@@ -120,7 +120,7 @@ impl KafkaConsumer {
         }
     }
 
-    /// Keeps records until [`KafkaConsumer::take_records`] takes them, and fetches no more before.
+    /// Buffers records for [`KafkaConsumer::take_records`], and pauses fetching until they are taken.
     #[must_use]
     pub fn with_buffer(mut self) -> Self {
         self.buffer = Some(Vec::new());
@@ -139,22 +139,22 @@ impl KafkaConsumer {
         }
     }
 
-    /// The records that came since the last call, in the order in which they came.
+    /// Takes the records received since the last call, in arrival order.
     pub fn take_records(&mut self) -> Vec<Fetched> {
         self.buffer.as_mut().map(std::mem::take).unwrap_or_default()
     }
 
-    /// Whether an answer of the cluster has come, ever.
+    /// Returns whether the consumer has metadata that list any broker.
     pub fn knows_the_cluster(&self) -> bool {
         !self.network.metadata.nodes().is_empty()
     }
 
-    /// Whether an input is meant for this client, and not for another one of its process.
+    /// Returns whether an input belongs to this client and not to another client in the same process.
     pub fn takes(&self, input: &In) -> bool {
         self.network.takes(input)
     }
 
-    /// Closes all connections without a word.
+    /// Closes all connections without leaving the group.
     pub fn close(&mut self, ctx: &mut Ctx<'_>) {
         self.network.shut(ctx);
         self.retry.cancel(ctx);
@@ -163,29 +163,29 @@ impl KafkaConsumer {
         }
     }
 
-    /// The offset that the consumer reads next, `None` before it is known.
+    /// Returns the next offset to read, or `None` if it is not known yet.
     pub fn position(&self, partition: TopicPartition) -> Option<u64> {
         let index = self.network.metadata.index(partition)?;
         self.partitions[index as usize].offset
     }
 
-    /// The end of a partition that its leader told last in answer to [`KafkaConsumer::ask_end_offsets`], and when.
+    /// Returns the time and value of the partition's last end offset from [`KafkaConsumer::ask_end_offsets`].
     pub fn told_end(&self, partition: TopicPartition) -> Option<(Instant, u64)> {
         let index = self.network.metadata.index(partition)?;
         self.partitions[index as usize].told_end
     }
 
-    /// Whether the partition is among those that it reads now.
+    /// Returns whether the partition is currently assigned to this consumer.
     pub fn reads(&self, partition: TopicPartition) -> bool {
         self.member.as_ref().is_none_or(|member| member.assigned.contains(&partition))
     }
 
-    /// Says whether the name of its bootstrap servers leads to another cluster by now.
+    /// Sets whether the bootstrap DNS name now resolves to another cluster.
     pub(super) const fn name_leads_elsewhere(&mut self, elsewhere: bool) {
         self.network.name_leads_elsewhere(elsewhere);
     }
 
-    /// The first poll.
+    /// Starts the consumer, as the first `poll` does.
     pub fn start(&mut self, ctx: &mut Ctx<'_>) {
         self.started = true;
         match &self.member {
@@ -201,7 +201,7 @@ impl KafkaConsumer {
         }
     }
 
-    /// Takes an input. Those that are not for it do nothing.
+    /// Handles an input, ignoring those that belong to other clients.
     pub fn on_input(&mut self, ctx: &mut Ctx<'_>, input: In) {
         let event = match input {
             In::Timer { timer: Timer::Kafka(KafkaTimer::Client(ClientTimer::Wake(_, wake))), .. } => {
@@ -215,7 +215,7 @@ impl KafkaConsumer {
         self.on_network(ctx, event);
     }
 
-    /// Takes a partition out of the list in which it stands.
+    /// Removes a partition from its current list.
     fn withdraw(&mut self, index: u32) {
         let partition = &mut self.partitions[index as usize];
         if let Some(home) = partition.home.take()
@@ -229,7 +229,7 @@ impl KafkaConsumer {
         self.homeless.remove(&index);
     }
 
-    /// Puts a partition into the list where its phase and its leader want it.
+    /// Queues a partition in the list that its phase and leader require.
     fn place(&mut self, index: u32) {
         self.withdraw(index);
         let phase = self.partitions[index as usize].phase;
@@ -248,8 +248,8 @@ impl KafkaConsumer {
         self.brokers.get_or_insert_with(home, Broker::default).admit(index, partition.phase);
     }
 
-    /// Lets a partition rest for `retry.backoff.ms`. The Java client asks again at once as long as its metadata are stale;
-    /// to everyone else that is only load.
+    /// Delays a partition for `retry.backoff.ms`. The Java client retries immediately while its metadata are stale, but
+    /// that only adds load.
     fn back_off(&mut self, ctx: &mut Ctx<'_>, index: u32) {
         self.withdraw(index);
         let until = ctx.now + Span::from_ms(self.spec.config.retry_backoff_ms.into());
@@ -270,7 +270,7 @@ impl KafkaConsumer {
                 self.on_answer(ctx, broker, correlation, response);
             }
             NetworkEvent::Lost { from: Node::Broker(broker), .. } => {
-                // Whoever was asked for the coordinator need not be one that is read from.
+                // FindCoordinator may have gone to a broker that this consumer does not fetch from.
                 self.on_group_lost(ctx, Node::Broker(broker));
                 let Some(lost) = self.brokers.get_mut(broker).map(Broker::on_lost) else { return };
                 for index in lost.asked {
@@ -295,11 +295,11 @@ impl KafkaConsumer {
         }
     }
 
-    /// A partition's leader or epoch changed: its position has to be validated before it reads on (KIP-320,
+    /// Handles a change of leader or epoch: the position must be validated before the next fetch (KIP-320,
     /// `maybeValidatePositionForCurrentLeader`).
     fn on_leadership(&mut self, index: u32) {
         let epoch = self.network.metadata.leadership(index).epoch;
-        // KAFKA-7747 (G04): the defective consumer goes on at its offset, whatever the new leader has there.
+        // KAFKA-7747 (G04): with the bug, the consumer keeps its offset even if the new leader's log differs.
         let blind = self.spec.defects.has(Defect::ConsumerBlindToTruncation);
         let partition = &mut self.partitions[index as usize];
         if partition.enter_epoch(epoch, blind) {
@@ -352,10 +352,10 @@ impl KafkaConsumer {
         }
     }
 
-    /// An error that passes: look for the leader, try again later.
+    /// Handles a retriable error: refreshes the metadata if needed, and backs off.
     fn on_error(&mut self, ctx: &mut Ctx<'_>, index: u32, error: ErrorCode) {
-        // UNKNOWN_LEADER_EPOCH and unexpected errors are retried with the metadata at hand while fetching
-        // (`handleInitializeErrors`); looking up and validating always renew them.
+        // A fetch retries UNKNOWN_LEADER_EPOCH and unexpected errors with the current metadata
+        // (`handleInitializeErrors`). Lookups and validations always refresh them.
         if is_invalid_metadata(error)
             || error == ErrorCode::OffsetNotAvailable
             || self.partitions[index as usize].phase != Phase::Fetch
@@ -366,7 +366,7 @@ impl KafkaConsumer {
         self.back_off(ctx, index);
     }
 
-    /// `OffsetFetcher.resetPositionsAsync` was answered.
+    /// Handles the result of `OffsetFetcher.resetPositionsAsync`.
     fn on_offset(&mut self, ctx: &mut Ctx<'_>, index: u32, result: Result<(u64, i32), ErrorCode>) {
         let Phase::Reset { from, .. } = self.partitions[index as usize].phase else { return };
         let (to, epoch) = match result {
@@ -376,7 +376,7 @@ impl KafkaConsumer {
         if self.network.metadata.saw_epoch(index, epoch) {
             self.network.request_update();
         }
-        // Without an epoch: a position that was just given needs no validation.
+        // No epoch, because a position that was just looked up needs no validation.
         self.partitions[index as usize].seek(to, None);
         self.report_reset(ctx, index, from, to);
         self.place(index);
@@ -390,8 +390,8 @@ impl KafkaConsumer {
         });
     }
 
-    /// A position was validated (`SubscriptionState.maybeCompleteValidation`): records behind the end of their epoch have
-    /// been truncated.
+    /// Completes a position's validation (`SubscriptionState.maybeCompleteValidation`). Records past the end offset of
+    /// their epoch have been truncated.
     fn on_epoch_end(&mut self, ctx: &mut Ctx<'_>, index: u32, end: Option<(i32, u64)>) {
         let partition = &mut self.partitions[index as usize];
         let (Phase::Validate, Some(from)) = (partition.phase, partition.offset) else { return };
@@ -408,8 +408,8 @@ impl KafkaConsumer {
         self.place(index);
     }
 
-    /// The position is invalid (`SubscriptionState.requestOffsetReset`). Without a policy the application gets an
-    /// exception: this one then leaves the partition alone.
+    /// Resets an invalid position (`SubscriptionState.requestOffsetReset`). Without a reset policy Kafka throws an
+    /// exception, and the modelled application stops reading the partition.
     fn request_reset(&mut self, index: u32) {
         let partition = &mut self.partitions[index as usize];
         partition.phase = match self.spec.config.reset_spec() {
@@ -418,7 +418,7 @@ impl KafkaConsumer {
         };
     }
 
-    /// One partition of a fetch's answer.
+    /// Handles one partition of a fetch response.
     fn on_fetched(&mut self, ctx: &mut Ctx<'_>, from: BrokerId, fetched: FetchedPartition) {
         let Some(index) = self.network.metadata.index(fetched.partition) else { return };
         let partition = &mut self.partitions[index as usize];
@@ -437,7 +437,7 @@ impl KafkaConsumer {
                     }
                 }
             }
-            // A follower may be behind, or begin later: its leader is to say so itself.
+            // A follower may lag or have a later log start offset, so confirm with the leader.
             ErrorCode::OffsetOutOfRange if partition.preferred.is_some() => self.clear_preference(index),
             ErrorCode::OffsetOutOfRange => {
                 self.request_reset(index);
@@ -452,7 +452,7 @@ impl KafkaConsumer {
         }
     }
 
-    /// Sends whatever can be sent. To be called after each input, and when records were taken.
+    /// Sends all requests that can be sent. Call it after each input and after taking records.
     pub fn run(&mut self, ctx: &mut Ctx<'_>) {
         self.run_member(ctx);
         self.fetch(ctx);
@@ -464,11 +464,12 @@ impl KafkaConsumer {
     }
 
     fn fetch(&mut self, ctx: &mut Ctx<'_>) {
-        // An application that commits what it has processed polls again when the commit is answered.
+        // An application that commits synchronously polls again only after the commit completes.
         if self.member.as_ref().is_some_and(|member| member.processed.is_some()) {
             return;
         }
-        // The Java client fetches on for partitions of which it holds nothing; an answer nearly always brings all that have news.
+        // The Java client keeps fetching partitions with no buffered records, but a response nearly always covers all
+        // partitions with new data.
         if self.buffer.as_ref().is_some_and(|buffer| !buffer.is_empty()) {
             return;
         }

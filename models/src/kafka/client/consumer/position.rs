@@ -1,4 +1,4 @@
-//! `SubscriptionState`: one partition's position and what has to happen before it can be read on from there.
+//! `SubscriptionState`: one partition's position and fetch state.
 
 use std::sync::Arc;
 
@@ -7,25 +7,25 @@ use crate::id::BrokerId;
 use crate::kafka::config::{ConsumerConfig, OffsetReset};
 use crate::world::Ctx;
 
-/// What a partition waits for.
+/// Fetch state of a partition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Phase {
-    /// A position: its old one, if it had any, is invalid.
+    /// The position is missing or invalid, and must be looked up.
     Reset {
-        /// Where it is to go.
+        /// Target of the reset.
         at: OffsetSpec,
-        /// Where it was.
+        /// The previous position, if any.
         from: Option<u64>,
     },
-    /// The leader's word that its position still exists.
+    /// The leader must confirm that the position is still valid.
     Validate,
-    /// Records.
+    /// Fetching records.
     Fetch,
-    /// The position that its group left off at.
+    /// Waiting for the group's committed offset.
     Committed,
-    /// Nothing: its position is invalid and nobody says where to go.
+    /// Stopped: the position is invalid and there is no reset policy.
     Halted,
-    /// Nothing: another member of the group reads it.
+    /// Not assigned to this member of the group.
     Unassigned,
 }
 
@@ -39,40 +39,40 @@ pub(super) struct PartitionState {
     pub(super) offset_epoch: Option<i32>,
     /// The leader epoch under which the position is valid.
     validated_epoch: Option<i32>,
-    /// The broker in whose lists it stands.
+    /// The broker for which the partition is queued.
     pub(super) home: Option<BrokerId>,
     /// The end of its back-off.
     pub(super) waits_until: Option<Instant>,
-    /// The follower that its leader told us to read from, and until when.
+    /// The preferred read replica and its expiry time.
     pub(super) preferred: Option<(BrokerId, Instant)>,
-    /// The leader epochs of the records that led to the position, oldest first, each with the first offset read of it.
+    /// Leader epochs of the records read so far, oldest first, each with the first offset read in it.
     history: Vec<(i32, u64)>,
     reported_end: Option<u64>,
-    /// What the leader answered when it was asked for the partition's end, and when.
+    /// Time and value of the last end offset returned by the leader.
     pub(super) told_end: Option<(Instant, u64)>,
 }
 
-/// What a leader's answer about the end of an epoch means for a position.
+/// Result of validating a position against the leader's epoch end offset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Validity {
-    /// All that was read before it is in the leader's log.
+    /// All records read so far are in the leader's log.
     Valid,
-    /// The histories part, at `to` or before.
+    /// The logs diverge at or before `to`.
     PartsAt {
         /// The first offset known to differ.
         to: u64,
         /// The epoch of the record before it.
         epoch: i32,
-        /// Whether they may part before that: the leader has to be asked about `epoch` as well.
+        /// Whether they may diverge earlier, so that the leader must also be queried about `epoch`.
         ask_again: bool,
     },
-    /// They part before everything that it knows of.
+    /// The logs diverge before the earliest record in the history.
     Lost,
 }
 
 impl PartitionState {
-    /// Without a position: `auto.offset.reset` says where it begins. If that is `none` the application has to, and seeks to
-    /// the beginning.
+    /// Creates a state without a position, which starts according to `auto.offset.reset`. With `none`, the application
+    /// seeks to the beginning.
     pub(super) fn new(config: &ConsumerConfig) -> Self {
         Self::in_phase(Phase::Reset { at: config.reset_spec().unwrap_or(OffsetSpec::Earliest), from: None })
     }
@@ -92,17 +92,17 @@ impl PartitionState {
         }
     }
 
-    /// Of a consumer in a group, before it has been given a share.
+    /// Creates the state of a partition that the group has not assigned to this consumer.
     pub(super) fn unassigned() -> Self {
         Self::in_phase(Phase::Unassigned)
     }
 
-    /// Another member reads it from now on.
+    /// Resets the state when the partition is revoked.
     pub(super) fn release(&mut self) {
         *self = Self { validated_epoch: self.validated_epoch, ..Self::unassigned() };
     }
 
-    /// Goes to an offset that a leader named.
+    /// Moves the position to `offset`.
     pub(super) fn seek(&mut self, offset: u64, epoch: Option<i32>) {
         self.offset = Some(offset);
         self.offset_epoch = epoch;
@@ -111,8 +111,9 @@ impl PartitionState {
         self.history.clear();
     }
 
-    /// What it means for the position `from` that the leader's last epoch up to that of the last record read is `epoch`, and ends
-    /// at `end`. `by_end_alone` as [`Defect::ValidationByEndAlone`](crate::defect::Defect::ValidationByEndAlone) does it.
+    /// Validates the position `from`, given the leader's largest `epoch` not above that of the last record read, and
+    /// its `end` offset. `by_end_alone` enables
+    /// [`Defect::ValidationByEndAlone`](crate::defect::Defect::ValidationByEndAlone).
     pub(super) fn validity(&self, from: u64, (epoch, end): (i32, u64), by_end_alone: bool) -> Validity {
         if by_end_alone || self.offset_epoch.is_none_or(|read| read <= epoch) {
             return match end >= from {
@@ -120,8 +121,8 @@ impl PartitionState {
                 false => Validity::PartsAt { to: end, epoch, ask_again: false },
             };
         }
-        // Nothing that was read of a later epoch is in the leader's log: as for a follower (KIP-279), what is left to compare is what
-        // was read before that.
+        // No record read in a later epoch is in the leader's log. As a follower does (KIP-279), compare what was read
+        // before those epochs.
         let common = self.history.partition_point(|(read, _)| *read <= epoch);
         match (common.checked_sub(1), self.history.get(common)) {
             (Some(last), Some((_, began))) => {
@@ -132,7 +133,7 @@ impl PartitionState {
         }
     }
 
-    /// Goes back to where its history and the leader's part.
+    /// Rewinds to the point of divergence from the leader's log.
     pub(super) fn go_back(&mut self, to: u64, epoch: i32, ask_again: bool) {
         let mut history = std::mem::take(&mut self.history);
         self.seek(to, Some(epoch));
@@ -143,8 +144,8 @@ impl PartitionState {
         }
     }
 
-    /// The leader epoch is `epoch` now: the position has to be validated, unless the consumer is `blind` to that. One whose
-    /// record's epoch is unknown cannot be. Returns whether the epoch is another one than before.
+    /// Records the current leader epoch. A new epoch requires validation, unless the consumer is `blind` to truncation
+    /// or the last record's epoch is unknown. Returns whether the epoch changed.
     pub(super) fn enter_epoch(&mut self, epoch: i32, blind: bool) -> bool {
         let changed = self.validated_epoch.is_some_and(|validated| validated != epoch);
         self.validated_epoch = Some(epoch);
@@ -154,8 +155,8 @@ impl PartitionState {
         changed
     }
 
-    /// Takes records and the end of the log from a fetch's answer: reports a poll for each run of consecutive offsets, and puts it
-    /// into the buffer, if there is one.
+    /// Consumes the records and high watermark of a fetch response. Reports a poll for each run of consecutive offsets,
+    /// and adds the run to the buffer, if any.
     pub(super) fn take(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -204,7 +205,7 @@ impl PartitionState {
     }
 }
 
-/// Records at consecutive offsets. Nearly always they are one batch, and shared with it.
+/// Records at consecutive offsets. Usually they are a single batch, whose allocation is shared.
 #[derive(Default)]
 enum Run {
     #[default]
@@ -214,7 +215,7 @@ enum Run {
 }
 
 impl Run {
-    /// Adds the records of `batch` but for the first `skip`.
+    /// Appends the records of `batch`, except the first `skip`.
     fn append(&mut self, batch: &Arc<[ValueId]>, skip: usize) {
         match self {
             Self::Empty if skip == 0 => *self = Self::Batch(Arc::clone(batch)),
@@ -224,7 +225,7 @@ impl Run {
         }
     }
 
-    /// All of them, `None` if there are none.
+    /// Returns the records, or `None` if there are none.
     fn values(self) -> Option<Arc<[ValueId]>> {
         match self {
             Self::Empty => None,
@@ -235,7 +236,7 @@ impl Run {
 }
 
 impl ConsumerConfig {
-    /// Where an invalid position goes, if there is a policy.
+    /// Returns the reset target for an invalid position, if there is a policy.
     pub(super) fn reset_spec(&self) -> Option<OffsetSpec> {
         match self.auto_offset_reset {
             OffsetReset::Earliest => Some(OffsetSpec::Earliest),

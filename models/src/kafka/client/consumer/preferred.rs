@@ -1,5 +1,5 @@
-//! Reading from a follower (KIP-392): the leader names the one in the reader's rack, and the consumer stays with it until the
-//! preference is too old, or something is wrong.
+//! Fetching from a follower (KIP-392). The leader names a replica in the consumer's rack, and the consumer uses it
+//! until the preference expires or an error occurs.
 
 use super::{KafkaConsumer, Phase};
 use crate::id::BrokerId;
@@ -7,8 +7,8 @@ use crate::time::Span;
 use crate::world::Ctx;
 
 impl KafkaConsumer {
-    /// `AbstractFetch.selectReadReplica`: the preferred follower, if there is one. One that is missing in the metadata is
-    /// forgotten, and the metadata are renewed.
+    /// Returns the preferred read replica, if any (`AbstractFetch.selectReadReplica`). If it is missing from the
+    /// metadata, clears it and requests a refresh.
     pub(super) fn read_replica(&mut self, index: u32) -> Option<BrokerId> {
         let partition = &mut self.partitions[index as usize];
         let (replica, _) = partition.preferred.filter(|_| partition.phase == Phase::Fetch)?;
@@ -20,7 +20,7 @@ impl KafkaConsumer {
         None
     }
 
-    /// The leader named a follower; the preference is as old as metadata may become (`metadata.max.age.ms`).
+    /// Sets the preferred read replica, which expires after `metadata.max.age.ms`.
     pub(super) fn prefer(&mut self, ctx: &mut Ctx<'_>, index: u32, replica: Option<BrokerId>) {
         let until = ctx.now + Span::from_ms(self.spec.config.metadata_max_age_ms.into());
         self.partitions[index as usize].preferred = replica.map(|replica| (replica, until));
@@ -29,7 +29,7 @@ impl KafkaConsumer {
         self.place(index);
     }
 
-    /// Back to the leader, if a follower was preferred (`clearPreferredReadReplica`).
+    /// Switches back to the leader (`clearPreferredReadReplica`).
     pub(super) fn clear_preference(&mut self, index: u32) {
         let partition = &mut self.partitions[index as usize];
         if partition.preferred.take().is_some() && partition.waits_until.is_none() {
@@ -37,7 +37,7 @@ impl KafkaConsumer {
         }
     }
 
-    /// Preferences may have become too old.
+    /// Clears the preferences that have expired.
     pub(super) fn end_preferences(&mut self, ctx: &mut Ctx<'_>) {
         while let Some(&(until, index)) = self.preferences.first() {
             if until > ctx.now {

@@ -1,5 +1,5 @@
-//! `FetchSessionHandler` and the requests to one broker: an incremental fetch session (KIP-227), positions to look up,
-//! positions to validate.
+//! `FetchSessionHandler` and the requests to one broker: an incremental fetch session (KIP-227), offset lookups and
+//! offset validations.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +12,7 @@ use crate::kafka::protocol::{
 use crate::sorted_set::SortedSet;
 use crate::time::Span;
 
-/// A list of partitions that go out in one request, and those that went out in the one under way.
+/// Partitions queued for one kind of request, and those in the request in flight.
 #[derive(Clone, Debug, Default, Hash)]
 struct Questions {
     pending: BTreeSet<u32>,
@@ -39,7 +39,7 @@ impl Questions {
     }
 }
 
-/// Which list a request was made of.
+/// Kind of the request built last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Made {
     Nothing,
@@ -48,16 +48,16 @@ enum Made {
     Fetch,
 }
 
-/// What was under way on a connection that is gone.
+/// Partitions whose requests were in flight on a lost connection.
 #[derive(Debug)]
 pub(super) struct Lost {
-    /// Partitions whose positions were in question.
+    /// Partitions with a lookup or validation in flight.
     pub(super) asked: Vec<u32>,
     /// Partitions of the fetch.
     pub(super) fetched: Vec<u32>,
 }
 
-/// What the consumer has to do with one broker.
+/// The consumer's pending work for one broker.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Broker {
     look_up: Questions,
@@ -92,7 +92,7 @@ impl Default for Broker {
 }
 
 impl Broker {
-    /// Takes a partition into the list of its phase.
+    /// Adds a partition to the list for its phase.
     pub(super) fn admit(&mut self, index: u32, phase: Phase) {
         match phase {
             Phase::Reset { .. } => {
@@ -110,7 +110,7 @@ impl Broker {
         }
     }
 
-    /// Takes a partition out of all lists.
+    /// Removes a partition from all lists.
     pub(super) fn withdraw(&mut self, index: u32) {
         self.look_up.withdraw(index);
         self.validate.withdraw(index);
@@ -120,25 +120,26 @@ impl Broker {
         }
     }
 
-    /// A member's position moved.
+    /// Marks a partition's position as changed.
     pub(super) fn moved(&mut self, index: u32) {
         self.changed.insert(index);
     }
 
-    /// Whether an answer about the partition is about the position that it has now.
+    /// Returns whether a response for the partition applies to its current position.
     pub(super) fn is_current(&self, index: u32) -> bool {
         self.members.contains(&index) && !self.changed.contains(&index)
     }
 
-    /// Whether there is something to send. One fetch at a time is under way, and one request of each other kind.
+    /// Returns whether there is a request to send. At most one request of each kind is in flight.
     pub(super) fn has_request(&self) -> bool {
         self.look_up.has_request() || self.validate.has_request() || (self.fetch.is_none() && !self.members.is_empty())
     }
 
-    /// Makes the next request; [`Broker::sent`] follows.
+    /// Builds the next request. The caller must then call [`Broker::sent`].
     ///
     /// # Panics
-    /// If [`Broker::has_request`] does not say so.
+    ///
+    /// If [`Broker::has_request`] is false.
     pub(super) fn next_request(
         &mut self,
         config: &ConsumerConfig,
@@ -206,7 +207,7 @@ impl Broker {
         }))
     }
 
-    /// The request made last went out.
+    /// Records the correlation id of the request built last.
     pub(super) fn sent(&mut self, correlation: u32) {
         match std::mem::replace(&mut self.made, Made::Nothing) {
             Made::LookUp => self.look_up.correlation = Some(correlation),
@@ -216,17 +217,17 @@ impl Broker {
         }
     }
 
-    /// The partitions whose positions were looked up by this request and are still wanted.
+    /// Returns the partitions of this lookup request that still need the result.
     pub(super) fn on_looked_up(&mut self, correlation: u32) -> BTreeSet<u32> {
         self.look_up.answered(correlation)
     }
 
-    /// The partitions whose positions were validated by this request and are still in question.
+    /// Returns the partitions of this validation request that still need the result.
     pub(super) fn on_validated(&mut self, correlation: u32) -> BTreeSet<u32> {
         self.validate.answered(correlation)
     }
 
-    /// A fetch was answered: `None` if it is not ours, else whether its partitions are worth reading.
+    /// Handles a fetch response. Returns `None` if it is unexpected, otherwise whether it has no top-level error.
     pub(super) fn on_fetched(&mut self, correlation: u32, response: &FetchResponse) -> Option<bool> {
         if self.fetch != Some(correlation) {
             return None;
@@ -234,7 +235,7 @@ impl Broker {
         self.fetch = None;
         match response.error {
             ErrorCode::None if self.session.epoch == 0 => {
-                // A broker without room for the session answers with id 0: every request is a full one then.
+                // A broker with a full session cache returns id 0, and every fetch is then a full fetch.
                 let epoch = u32::from(response.session != 0);
                 self.session = FetchSession { id: response.session, epoch };
             }
@@ -246,7 +247,7 @@ impl Broker {
         Some(response.error == ErrorCode::None)
     }
 
-    /// The connection is gone: returns the partitions whose questions will not be answered. The session is opened anew.
+    /// Resets the session after a lost connection, and returns the partitions whose requests were in flight.
     pub(super) fn on_lost(&mut self) -> Lost {
         let fetched = if self.fetch.take().is_some() { self.members.iter().copied().collect() } else { Vec::new() };
         self.session.epoch = 0;

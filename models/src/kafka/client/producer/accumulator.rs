@@ -1,7 +1,7 @@
-//! `RecordAccumulator`: batches per partition, memory, and where each partition with something to send stands.
+//! `RecordAccumulator`: per-partition batch queues, buffer memory, and each partition's readiness.
 //!
-//! The Java client looks at every partition in every round of its sender thread. Here a partition is looked at when
-//! something about it changed, and then stands in exactly one place until the next change.
+//! The Java sender thread scans every partition in every iteration. The model re-evaluates a partition only when
+//! something about it changes, and keeps it in exactly one [`Place`] until then.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -12,18 +12,18 @@ use crate::kafka::config::ProducerConfig;
 use crate::kafka::protocol::RecordBatch;
 use crate::time::{Instant, Span};
 
-/// Where a partition stands.
+/// Readiness of a partition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Place {
-    /// It has nothing to send, or is muted until an answer.
+    /// It has nothing to send, or is muted until a response arrives.
     Idle,
     /// It has something to send to this leader.
     Ready(BrokerId),
-    /// It lingers or backs off until then.
+    /// It is lingering or backing off until this instant.
     Waiting(Instant),
     /// Its leader is unknown.
     Homeless,
-    /// Idempotence forbids to send more until what is under way is answered.
+    /// Idempotence blocks further sends until the in-flight batches complete.
     Stopped,
 }
 
@@ -34,7 +34,7 @@ struct ReadyQueue {
     cursor: u32,
 }
 
-/// There is not enough memory for another batch.
+/// Error: `buffer.memory` has no room for another batch.
 #[derive(Debug)]
 pub(super) struct OutOfMemory;
 
@@ -45,7 +45,7 @@ pub(super) struct Accumulator {
     pub(super) partitions: Vec<PartitionState>,
     places: Vec<Place>,
     ready: BTreeMap<BrokerId, ReadyQueue>,
-    /// Partitions in all of these queues.
+    /// Total number of partitions in the ready queues.
     ready_count: usize,
     waiting: BTreeSet<(Instant, u32)>,
     homeless: BTreeSet<u32>,
@@ -69,14 +69,14 @@ impl Accumulator {
         }
     }
 
-    /// The next name of a batch.
+    /// Allocates the next batch serial number.
     pub(super) const fn next_serial(&mut self) -> u64 {
         self.next_serial += 1;
         self.next_serial
     }
 
-    /// Adds a record to the partition's last batch, or begins one if there is memory. A batch takes `batch.size` bytes of
-    /// memory however little is in it (`BufferPool`).
+    /// Appends a record to the partition's last batch, or starts a new batch if memory allows. A batch reserves
+    /// `batch.size` bytes however little it contains (`BufferPool`).
     pub(super) fn append(
         &mut self,
         partition: u32,
@@ -124,12 +124,12 @@ impl Accumulator {
         Ok(())
     }
 
-    /// Gives the memory of a finished batch back.
+    /// Releases the memory of a completed batch.
     pub(super) const fn release(&mut self, memory: u64) {
         self.free_memory += memory;
     }
 
-    /// Puts a partition where it belongs.
+    /// Moves a partition to `place`.
     pub(super) fn put(&mut self, partition: u32, place: Place) {
         let old = std::mem::replace(&mut self.places[partition as usize], place);
         if old == place {
@@ -164,7 +164,7 @@ impl Accumulator {
         }
     }
 
-    /// Takes the next partition that can be sent to the broker, if `fits` says so; it is idle then.
+    /// Takes the broker's next ready partition if `fits` accepts it, and marks it idle.
     pub(super) fn next_ready(&mut self, broker: BrokerId, fits: impl FnOnce(&PartitionState) -> bool) -> Option<u32> {
         let queue = self.ready.get_mut(&broker)?;
         let next = queue.partitions.range(queue.cursor..).next().or_else(|| queue.partitions.first()).copied()?;
@@ -177,7 +177,7 @@ impl Accumulator {
         Some(next)
     }
 
-    /// The first broker after `after` that something can be sent to.
+    /// Returns the first broker after `after` that has a ready partition.
     pub(super) fn next_ready_broker(&self, after: Option<BrokerId>) -> Option<BrokerId> {
         use std::ops::Bound::{Excluded, Unbounded};
         if self.ready_count == 0 {
@@ -187,27 +187,27 @@ impl Accumulator {
         self.ready.range((from, Unbounded)).find(|(_, queue)| !queue.partitions.is_empty()).map(|(broker, _)| *broker)
     }
 
-    /// Whether something can be sent to the broker.
+    /// Returns whether the broker has a ready partition.
     pub(super) fn has_ready(&self, broker: BrokerId) -> bool {
         self.ready.get(&broker).is_some_and(|queue| !queue.partitions.is_empty())
     }
 
-    /// Whether a partition has something to send, wherever it stands.
+    /// Returns whether a partition is in any place other than idle.
     pub(super) fn is_placed(&self, partition: u32) -> bool {
         self.places[partition as usize] != Place::Idle
     }
 
-    /// The earliest end of a wait.
+    /// Returns the earliest end of a linger or backoff.
     pub(super) fn next_wait(&self) -> Option<Instant> {
         self.waiting.first().map(|(until, _)| *until)
     }
 
-    /// The partitions that wait until `now` at most.
+    /// Returns the partitions whose wait ends at or before `now`.
     pub(super) fn waited_until(&self, now: Instant) -> Vec<u32> {
         self.waiting.range(..=(now, u32::MAX)).map(|(_, partition)| *partition).collect()
     }
 
-    /// The partitions without a known leader.
+    /// Returns the partitions without a known leader.
     pub(super) fn homeless(&self) -> Vec<u32> {
         self.homeless.iter().copied().collect()
     }

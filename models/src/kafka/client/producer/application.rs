@@ -1,4 +1,4 @@
-//! An application that hands records over at a steady pace.
+//! An application that sends records at a steady rate.
 
 use std::hash::Hash;
 use std::sync::Arc;
@@ -18,34 +18,34 @@ use crate::world::{Ctx, In, Message, Timer};
 
 /// Values of one client are numbered with this many bits; the bits above hold [`ProducerSpec::client`].
 const VALUE_BITS: u32 = ValueId::BITS_OF_PRODUCER;
-/// A pace of zero would never let time pass.
+/// Minimum send interval. With zero, simulated time would never advance.
 const SHORTEST_INTERVAL: Span = Span::from_us(1);
 
-/// What a producer is to do.
+/// Configuration of a producer application.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ProducerSpec {
-    /// Its options.
+    /// Producer properties.
     pub config: Arc<ProducerConfig>,
-    /// The brokers: where it begins, and where it finds those that metadata name.
+    /// Broker addresses, for bootstrapping and for resolving the brokers named in metadata.
     pub bootstrap: Addresses,
-    /// The partitions it writes to, round robin. Order and repetitions do not matter.
+    /// The partitions to write to, round robin. Order and duplicates do not matter.
     pub partitions: Arc<[TopicPartition]>,
-    /// Whether its metadata requests may create topics. A real producer's always may; here nobody's do unless the workload says
-    /// that topics come about this way.
+    /// Whether metadata requests may auto-create topics. A real producer always allows this; the model does only if the
+    /// workload relies on auto-creation.
     pub creates_topics: bool,
-    /// Out of a million records, how many go to the first partition, whoever's turn it is.
+    /// Share of records, in parts per million, that go to the first partition regardless of the round robin.
     pub skew_ppm: u32,
-    /// Between two records of this producer; at least 1 us.
+    /// Interval between records; at least 1 us.
     pub interval: Span,
-    /// Each interval is longer or shorter by up to this much.
+    /// Maximum random deviation of each interval.
     pub jitter: Span,
     /// Bytes of a record's payload.
     pub record_size: u32,
-    /// Until the first record, counted from the start of the first incarnation.
+    /// Delay between the start of the first incarnation and the first record.
     pub start_after: Span,
-    /// Makes the values of this producer its own: below 2^24, and no two producers of a run share it.
+    /// Producer number that makes its values unique. Must be below 2^24 and unique within a run.
     pub client: u64,
-    /// Which defects it has.
+    /// Known bugs that are enabled.
     pub defects: Defects,
 }
 
@@ -61,9 +61,10 @@ pub struct Producer {
 }
 
 impl Producer {
-    /// A producer that has not started.
+    /// Creates a producer that has not started.
     ///
     /// # Panics
+    ///
     /// If `client` is 2^24 or more.
     pub fn new(spec: ProducerSpec) -> Self {
         assert!(spec.client >> (64 - VALUE_BITS) == 0, "a client's number has to fit above its values");
@@ -78,22 +79,22 @@ impl Producer {
         Self { client, next_partition: 0, next_value: 0, stopped: false, spec }
     }
 
-    /// Says whether the name of its bootstrap servers leads to another cluster by now. It matters when it is looked up again.
+    /// Sets whether the bootstrap DNS name now resolves to another cluster. Takes effect at the next lookup.
     pub const fn name_leads_elsewhere(&mut self, elsewhere: bool) {
         self.client.name_leads_elsewhere(elsewhere);
     }
 
-    /// Hands over no further records, also after a restart; what is under way goes on.
+    /// Stops sending new records, even after a restart. Pending records still complete.
     pub fn stop_sending(&mut self) {
         self.stopped = true;
     }
 
-    /// Whether the outcome of every record that was handed over in this incarnation is known.
+    /// Returns whether every record sent in this incarnation has completed.
     pub fn is_drained(&self) -> bool {
         self.client.is_drained()
     }
 
-    /// The application's next turn. A blocked one misses its turns, as a thread in `send()` does.
+    /// Sends the next record. While `send()` is blocked, the application skips its turns.
     fn on_application(&mut self, ctx: &mut Ctx<'_>) {
         if self.stopped || self.spec.partitions.is_empty() {
             return;
@@ -113,7 +114,7 @@ impl Producer {
         self.client.send(ctx, partition, value, self.spec.record_size);
     }
 
-    /// Round robin, but for the records that are drawn to the hottest partition.
+    /// Chooses round robin, except for the records that the skew sends to the first partition.
     fn choose_partition(&mut self, ctx: &mut Ctx<'_>) -> u32 {
         if self.spec.skew_ppm > 0 && ctx.random.below(1_000_000) < u64::from(self.spec.skew_ppm) {
             return 0;

@@ -18,32 +18,32 @@ const SEQUENCE_MASK: u32 = 0x7fff_ffff;
 /// The identity of an idempotent producer: id and epoch.
 pub(super) type ProducerIdAndEpoch = (ProducerId, u16);
 
-/// Records that travel together.
+/// A batch of records for one partition.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct ProducerBatch {
-    /// Its name within the producer.
+    /// Serial number, unique within the producer.
     pub(super) serial: u64,
-    /// What goes out.
+    /// The batch as it is sent.
     pub(super) wire: Arc<RecordBatch>,
-    /// When the application handed each record over.
+    /// Time of each record's `send()` call.
     pub(super) handed_over: Vec<Instant>,
-    /// When it was begun: `delivery.timeout.ms` counts from here.
+    /// Creation time, from which `delivery.timeout.ms` counts.
     pub(super) created: Instant,
-    /// When it was last put into the queue.
+    /// Time at which it was last enqueued.
     pub(super) queued: Instant,
-    /// How often it came back into the queue.
+    /// Number of retries so far.
     pub(super) attempts: u32,
-    /// How long it waits there since the last failure.
+    /// Retry backoff after the last failure.
     pub(super) pause: Span,
     /// The partition's leader epoch, as known when it was last sent.
     pub(super) sent_epoch: i32,
     /// No more records fit or may be added.
     pub(super) closed: bool,
-    /// Some attempt may have appended it.
+    /// Whether an earlier attempt may have appended it.
     pub(super) indefinite: bool,
     /// An epoch bump renumbered it (`sequenceHasBeenReset`).
     pub(super) sequence_reset: bool,
-    /// What it takes of `buffer.memory`.
+    /// Its share of `buffer.memory`.
     pub(super) memory: u64,
 }
 
@@ -61,18 +61,18 @@ impl ProducerBatch {
     /// Adds a record.
     pub(super) fn push(&mut self, value: ValueId, size: u32, now: Instant) {
         let wire = Arc::make_mut(&mut self.wire);
-        // Batches stay small while the cluster is well; only what piles up in an outage is copied more than once.
+        // Batches stay small in a healthy cluster, so repeated copying only matters during an outage.
         wire.values = wire.values.iter().copied().chain([value]).collect();
         wire.size += size;
         self.handed_over.push(now);
     }
 
-    /// Assigns or replaces producer id, epoch and sequence. What is on the wire already keeps the old ones.
+    /// Sets the producer id, epoch and sequence. Copies already sent keep the old ones.
     pub(super) fn mark(&mut self, (id, epoch): ProducerIdAndEpoch, base_sequence: u32) {
         Arc::make_mut(&mut self.wire).producer = Some(ProducerMark { id, epoch, base_sequence });
     }
 
-    /// Parts a batch of several records into two that keep their sequences. The second has the name `serial`.
+    /// Splits a batch of several records in two, preserving sequences. The second half gets `serial`.
     pub(super) fn split(mut self, serial: u64) -> (Self, Self) {
         let mut second = self.clone();
         second.serial = serial;
@@ -96,19 +96,19 @@ impl ProducerBatch {
     }
 }
 
-/// The sequence `by` after `sequence`.
+/// Returns `sequence + by`, wrapping at 2^31.
 pub(super) const fn advance(sequence: u32, by: u32) -> u32 {
     sequence.wrapping_add(by) & SEQUENCE_MASK
 }
 
-/// One partition: the accumulator's queue, what is under way, and `TxnPartitionEntry`.
+/// Producer state of one partition: the accumulator's queue, the in-flight batches and `TxnPartitionEntry`.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct PartitionState {
-    /// Batches that wait. Those that were sent before stand in front, by sequence.
+    /// Queued batches. Retries come first, ordered by sequence.
     pub(super) queue: VecDeque<ProducerBatch>,
     /// Batches sent and not answered, in the order of sending.
     pub(super) in_flight: VecDeque<ProducerBatch>,
-    /// Nothing may be sent until the batch under way is answered (`guaranteeMessageOrder`).
+    /// Whether sends are blocked until the in-flight batch completes (`guaranteeMessageOrder`).
     pub(super) muted: bool,
     /// The identity that the sequences belong to.
     pub(super) identity: Option<ProducerIdAndEpoch>,
@@ -137,7 +137,8 @@ impl PartitionState {
         sequence == self.last_acked.map_or(0, |last| advance(last, 1))
     }
 
-    /// `TxnPartitionEntry.startSequencesAtBeginning`: renumbers all that has a sequence from 0 under a new identity.
+    /// Renumbers all sequenced batches from 0 under a new producer id and epoch
+    /// (`TxnPartitionEntry.startSequencesAtBeginning`).
     pub(super) fn restart_sequences(&mut self, identity: ProducerIdAndEpoch) {
         let mut sequenced: Vec<&mut ProducerBatch> =
             self.in_flight.iter_mut().chain(&mut self.queue).filter(|batch| batch.base_sequence().is_some()).collect();
@@ -153,7 +154,7 @@ impl PartitionState {
         self.last_acked = None;
     }
 
-    /// Takes a batch that is under way.
+    /// Removes and returns an in-flight batch.
     pub(super) fn take_in_flight(&mut self, serial: u64) -> Option<ProducerBatch> {
         let at = self.in_flight.iter().position(|batch| batch.serial == serial)?;
         self.in_flight.remove(at)

@@ -1,8 +1,9 @@
-//! `KafkaProducer`: takes records, and says what came of each.
+//! `KafkaProducer`: sends records and reports the result of each.
 //!
-//! The Java client has two threads: the application's, which may block in `send()`, and the sender. Here one value takes
-//! inputs; a blocked `send()` is [`Blocked`]. The owner calls [`KafkaProducer::run`] after each input and each send; the sender's
-//! round runs then: settle sequences, go on with the blocked `send()`, send what is ready.
+//! The Java client has two threads: the application's, which may block in `send()`, and the sender. The model is a
+//! single state machine, in which [`Blocked`] represents a blocked `send()`. The owner calls [`KafkaProducer::run`]
+//! after each input and each send. That runs one sender iteration: resolve sequences, resume the blocked `send()`, send
+//! the ready batches.
 
 mod accumulator;
 mod application;
@@ -34,19 +35,19 @@ use crate::sorted_map::SortedMap;
 use crate::time::{Instant, Span};
 use crate::world::{Ctx, In, Timer};
 
-/// Most bytes of a request and of a record (`max.request.size`, 1 MiB).
+/// Maximum size of a request or a record (`max.request.size`, 1 MiB).
 const MAX_REQUEST_SIZE: u32 = 1_048_576;
-/// Idempotence holds up to this many requests under way (KIP-185); with more the default setting turns itself off.
+/// Maximum in-flight requests with idempotence (KIP-185). With more, the default setting disables itself.
 const MAX_IN_FLIGHT_FOR_IDEMPOTENCE: u32 = 5;
 
-/// What came of a record.
+/// Result of sending one record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct SendResult {
-    /// Where to.
+    /// The target partition.
     pub partition: TopicPartition,
-    /// Which.
+    /// The record's value.
     pub value: ValueId,
-    /// Where it stands, as far as the broker told; or why nobody knows whether it stands anywhere.
+    /// The offset, if the broker returned one, or the error. After an error the record may still have been appended.
     pub outcome: Result<Option<u64>, ErrorCode>,
 }
 
@@ -67,22 +68,22 @@ pub struct KafkaProducer {
     network: Network,
     accumulator: Accumulator,
     transactions: TransactionManager,
-    /// Requests under way: which batch of which partition is in them.
+    /// The (partition index, batch serial) pairs of each in-flight request.
     requests: SortedMap<(BrokerId, u32), Vec<(u32, u64)>>,
     blocked: Option<Blocked>,
     ready_alarm: Alarm,
     delivery_alarm: Alarm,
     block_alarm: Alarm,
     retry_alarm: Alarm,
-    /// Records that were handed over and whose outcome is not known.
+    /// Number of records sent and not yet completed.
     unfinished: u64,
-    /// What the owner has not taken yet, if it asks for results at all.
+    /// Results that the owner has not taken yet; `None` if it does not collect them.
     results: Option<Vec<SendResult>>,
 }
 
 impl KafkaProducer {
-    /// A producer that has not started. `creates_topics`: whether its metadata requests may create topics. A real producer's always
-    /// may; here nobody's do unless the workload says that topics come about this way.
+    /// Creates a producer that has not started. `creates_topics` lets its metadata requests auto-create topics. A real
+    /// producer always allows this; the model does only if the workload relies on auto-creation.
     pub fn new(spec: ClientSpec<ProducerConfig>, creates_topics: bool) -> Self {
         let spec = spec.sorted();
         let config = Arc::clone(&spec.config);
@@ -121,17 +122,17 @@ impl KafkaProducer {
         self.network.metadata.follows_hints = false;
     }
 
-    /// Says whether the name of its bootstrap servers leads to another cluster by now.
+    /// Sets whether the bootstrap DNS name now resolves to another cluster.
     pub(super) const fn name_leads_elsewhere(&mut self, elsewhere: bool) {
         self.network.name_leads_elsewhere(elsewhere);
     }
 
-    /// Begins to look for the cluster.
+    /// Starts bootstrapping.
     pub fn start(&mut self, ctx: &mut Ctx<'_>) {
         self.network.start(ctx);
     }
 
-    /// Closes all connections without a word: what was not answered will not be (`close(Duration.ZERO)`).
+    /// Closes all connections immediately and abandons pending requests (`close(Duration.ZERO)`).
     pub fn close(&mut self, ctx: &mut Ctx<'_>) {
         self.network.shut(ctx);
         for alarm in [&mut self.ready_alarm, &mut self.delivery_alarm, &mut self.block_alarm, &mut self.retry_alarm] {
@@ -139,32 +140,32 @@ impl KafkaProducer {
         }
     }
 
-    /// The partitions that it writes to, sorted. Records are sent to a position in this list.
+    /// Returns the sorted partitions. [`KafkaProducer::send`] takes an index into this list.
     pub fn partitions(&self) -> &Arc<[TopicPartition]> {
         &self.spec.partitions
     }
 
-    /// What came of records since the last call.
+    /// Takes the results completed since the last call.
     pub fn take_results(&mut self) -> Vec<SendResult> {
         self.results.as_mut().map(std::mem::take).unwrap_or_default()
     }
 
-    /// Whether a `send()` has not returned; until it has, no other may be made.
+    /// Returns whether a `send()` is blocked. No other send is allowed until it returns.
     pub fn is_blocked(&self) -> bool {
         self.blocked.is_some()
     }
 
-    /// Whether the outcome of every record that was handed over is known.
+    /// Returns whether every record sent has completed.
     pub fn is_drained(&self) -> bool {
         self.unfinished == 0
     }
 
-    /// Whether an input is meant for this client, and not for another one of its process.
+    /// Returns whether an input belongs to this client and not to another client in the same process.
     pub fn takes(&self, input: &In) -> bool {
         self.network.takes(input)
     }
 
-    /// `send()`: a record of `size` bytes for the partition at a position of [`KafkaProducer::partitions`].
+    /// Sends a record of `size` bytes to the partition at this index of [`KafkaProducer::partitions`].
     pub fn send(&mut self, ctx: &mut Ctx<'_>, partition: u32, value: ValueId, size: u32) {
         self.unfinished += 1;
         ctx.observe(Observation::Send {
@@ -179,7 +180,7 @@ impl KafkaProducer {
         } else if !self.try_append(ctx, Blocked { value, partition, size, for_memory: false }) {
             self.block_alarm.at(ctx, ctx.now + Span::from_ms(self.spec.config.max_block_ms.into()));
             if self.blocked.is_some_and(|blocked| blocked.for_memory) {
-                // `exhausted` in `RecordAccumulator.ready`: nobody lingers while somebody waits for memory.
+                // `exhausted` in `RecordAccumulator.ready`: batches do not linger while a send waits for memory.
                 for partition in self.accumulator.waited_until(Instant::MAX) {
                     self.place(ctx, partition);
                 }
@@ -187,7 +188,7 @@ impl KafkaProducer {
         }
     }
 
-    /// Gives a record to the accumulator, or remembers that `send()` is blocked.
+    /// Appends a record to the accumulator, or marks `send()` as blocked and returns false.
     fn try_append(&mut self, ctx: &mut Ctx<'_>, Blocked { value, partition, size, for_memory }: Blocked) -> bool {
         // A call that waits for memory is past the wait for metadata, even if these have been dropped since.
         let for_memory = for_memory || self.network.metadata.lists(partition);
@@ -213,7 +214,7 @@ impl KafkaProducer {
         }
     }
 
-    /// `send()` fails: the record never got into the accumulator.
+    /// Fails a `send()` whose record never reached the accumulator.
     fn refuse(&mut self, ctx: &mut Ctx<'_>, partition: u32, value: ValueId, error: ErrorCode) {
         self.unfinished -= 1;
         let partition = self.network.metadata.partition(partition);
@@ -231,7 +232,7 @@ impl KafkaProducer {
         Span::from_ms(self.spec.config.delivery_timeout_ms.into())
     }
 
-    /// Takes an input. Those that are not for it do nothing.
+    /// Handles an input, ignoring those that belong to other clients.
     pub fn on_input(&mut self, ctx: &mut Ctx<'_>, input: In) {
         let event = match input {
             In::Timer { timer: Timer::Kafka(KafkaTimer::Client(ClientTimer::Wake(_, wake))), .. } => {

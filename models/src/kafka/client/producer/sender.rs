@@ -1,4 +1,4 @@
-//! `Sender`: sends what is ready, and turns answers, time-outs and lost connections into outcomes.
+//! `Sender`: sends ready batches, and turns responses, timeouts and disconnects into results.
 
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ use crate::time::{Instant, Span};
 use crate::world::Ctx;
 
 impl KafkaProducer {
-    /// One round of the sender thread.
+    /// Runs one iteration of the sender thread.
     pub fn run(&mut self, ctx: &mut Ctx<'_>) {
         if self.transactions.settle(&mut self.accumulator.partitions) {
             self.place_all(ctx);
@@ -39,7 +39,7 @@ impl KafkaProducer {
         }
     }
 
-    /// Finds out where a partition belongs now (`RecordAccumulator.ready`).
+    /// Re-evaluates a partition's readiness (`RecordAccumulator.ready`).
     pub(super) fn place(&mut self, ctx: &mut Ctx<'_>, index: u32) {
         let place = self.place_of(ctx.now, index, Span::from_ms(self.spec.config.linger_ms.into()));
         self.accumulator.put(index, place);
@@ -81,7 +81,8 @@ impl KafkaProducer {
         }
     }
 
-    /// After a change of identity or a rebootstrap, which may hold back what was ready as well.
+    /// Re-evaluates all partitions after a new producer id or epoch, or a rebootstrap. Either can block partitions that
+    /// were ready.
     pub(super) fn place_all(&mut self, ctx: &mut Ctx<'_>) {
         for index in 0..self.accumulator.partitions.len() as u32 {
             if self.accumulator.is_placed(index) {
@@ -119,8 +120,8 @@ impl KafkaProducer {
         self.transactions.assign(partition, &mut batch);
         batch.closed = true;
         batch.sent_epoch = epoch;
-        // KAFKA-3197 (T01): the defective producer counts on the connection's one request, which holds for as long as the
-        // partition's leader stays where it is.
+        // KAFKA-3197 (T01): with the bug, the producer relies on the limit of one request per connection, which
+        // preserves order only while the leader does not change.
         let by_partition = !self.spec.defects.has(Defect::ReorderWithOneInFlight);
         partition.muted = by_partition && self.spec.config.max_in_flight_requests_per_connection == 1;
         Some(batch)
@@ -154,14 +155,14 @@ impl KafkaProducer {
         self.requests.insert((broker, correlation), names);
     }
 
-    /// An answer to one of our requests.
+    /// Handles a response.
     pub(super) fn on_answer(&mut self, ctx: &mut Ctx<'_>, from: Node, correlation: u32, response: Response) {
         match response {
             Response::Produce(results) => {
                 let Node::Broker(broker) = from else { return };
                 let Some(names) = self.requests.remove((broker, correlation)) else { return };
                 for (at, (index, serial)) in names.into_iter().enumerate() {
-                    // A partition that the response leaves out got no answer.
+                    // A partition missing from the response counts as an error.
                     let Some(result) = self.result_of(&results, at, index) else {
                         self.complete(ctx, index, serial, ErrorCode::UnknownServerError, None);
                         continue;
@@ -183,14 +184,15 @@ impl KafkaProducer {
         }
     }
 
-    /// The result of the partition at `index`; most answers follow the request's order.
+    /// Returns the result for the partition at `index`. Position `at` is tried first, since most responses keep the
+    /// request's order.
     fn result_of(&self, results: &[ProduceResult], at: usize, index: u32) -> Option<ProduceResult> {
         let partition = self.network.metadata.partition(index);
         let same_place = results.get(at).filter(|result| result.partition == partition);
         same_place.or_else(|| results.iter().find(|result| result.partition == partition)).copied()
     }
 
-    /// A connection is gone, and with it the answers to these requests.
+    /// Fails the requests that were in flight on a lost connection.
     pub(super) fn on_lost(&mut self, ctx: &mut Ctx<'_>, from: Node, failed: &[u32], timed_out: bool) {
         if let InitProducerId::Asked(node, _) = self.transactions.init
             && node == from
@@ -220,7 +222,7 @@ impl KafkaProducer {
         self.retry_alarm.at(ctx, ctx.now + Span::from_ms(self.spec.config.retry_backoff_ms.into()));
     }
 
-    /// `Sender.completeBatch`: success, another attempt, or failure. Batches that expired meanwhile are gone already.
+    /// Completes, retries or fails a batch (`Sender.completeBatch`). Batches that have already expired are ignored.
     fn complete(&mut self, ctx: &mut Ctx<'_>, index: u32, serial: u64, error: ErrorCode, offset: Option<u64>) {
         let partition = &mut self.accumulator.partitions[index as usize];
         partition.muted = false;
@@ -237,10 +239,10 @@ impl KafkaProducer {
                     batch.indefinite |= !is_definite_rejection(error);
                     self.accumulator.partitions[index as usize].reenqueue(batch);
                 }
-                // The broker has it, but has forgotten where.
+                // The broker has the batch but no longer knows its offset.
                 ErrorCode::DuplicateSequenceNumber => self.succeed(ctx, index, batch, None),
                 _ => {
-                    // With its attempts exhausted nobody knows whether the sequence was used.
+                    // Once retries are exhausted, it is unknown whether the sequence was used.
                     self.transactions.failed(index, batch.attempts < self.spec.config.retries);
                     self.fail(ctx, index, batch, error);
                 }
@@ -287,7 +289,8 @@ impl KafkaProducer {
         }
     }
 
-    /// `RecordAccumulator.splitAndReenqueue`: the halves go out on their own, and may be split again (KAFKA-8350).
+    /// Splits and re-enqueues a batch (`RecordAccumulator.splitAndReenqueue`). The halves are sent separately and may
+    /// be split again (KAFKA-8350).
     fn split(&mut self, ctx: &mut Ctx<'_>, index: u32, batch: ProducerBatch) {
         let serial = self.accumulator.next_serial();
         let (mut first, mut second) = batch.split(serial);
@@ -298,7 +301,7 @@ impl KafkaProducer {
         partition.reenqueue(first);
     }
 
-    /// Fails every batch older than `delivery.timeout.ms`, in the queue or under way (`Sender.sendProducerData`).
+    /// Fails every queued or in-flight batch older than `delivery.timeout.ms` (`Sender.sendProducerData`).
     pub(super) fn expire(&mut self, ctx: &mut Ctx<'_>) {
         let timeout = self.delivery_timeout();
         let mut next: Option<Instant> = None;

@@ -1,4 +1,4 @@
-//! `TransactionManager`, as far as idempotence goes: the producer's identity and the rules of sequences.
+//! The idempotence part of `TransactionManager`: producer id, epoch and sequence numbers.
 
 use std::collections::BTreeSet;
 
@@ -11,16 +11,16 @@ use crate::kafka::protocol::ErrorCode;
 /// The highest epoch; after it a new producer id is asked for (`Short.MAX_VALUE`).
 const MAX_EPOCH: u16 = 0x7fff;
 
-/// How far the request for a producer id has come.
+/// State of the InitProducerId request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum InitProducerId {
-    /// It is to be sent.
+    /// It must be sent.
     Needed,
-    /// It is under way.
+    /// It is in flight.
     Asked(Node, u32),
     /// It failed; it will be needed again after the back-off.
     BackingOff,
-    /// There is an identity, or none is wanted.
+    /// The producer has an id, or does not need one.
     Done,
 }
 
@@ -29,7 +29,7 @@ pub(super) enum InitProducerId {
 pub(super) struct TransactionManager {
     enabled: bool,
     identity: Option<ProducerIdAndEpoch>,
-    /// How far the request for an identity has come.
+    /// State of the InitProducerId request.
     pub(super) init: InitProducerId,
     bump_required: bool,
     rewrite: BTreeSet<u32>,
@@ -48,7 +48,7 @@ impl TransactionManager {
         }
     }
 
-    /// A broker gave an id.
+    /// Adopts the producer id and epoch assigned by a broker.
     pub(super) fn initialized(&mut self, partitions: &mut [PartitionState], id: ProducerId, epoch: u16) {
         self.identity = Some((id, epoch));
         self.init = InitProducerId::Done;
@@ -65,8 +65,8 @@ impl TransactionManager {
             return true;
         }
         match first.base_sequence() {
-            // A new batch waits while older ones of another identity are under way, or while it is unknown which
-            // sequences the broker has.
+            // A new batch waits while batches of an earlier id or epoch are in flight, or while sequences are
+            // unresolved.
             None => {
                 partition.unresolved.is_some() || (partition.has_sequenced() && partition.identity != self.identity)
             }
@@ -75,7 +75,8 @@ impl TransactionManager {
         }
     }
 
-    /// Numbers a batch that is about to be sent, unless it has a number (`RecordAccumulator.drainBatchesForOneNode`).
+    /// Assigns a sequence to a batch that is about to be sent, unless it has one
+    /// (`RecordAccumulator.drainBatchesForOneNode`).
     pub(super) fn assign(&self, partition: &mut PartitionState, batch: &mut ProducerBatch) {
         let Some(identity) = self.identity.filter(|_| self.enabled && batch.base_sequence().is_none()) else { return };
         if partition.identity != Some(identity) && !partition.has_sequenced() {
@@ -85,14 +86,14 @@ impl TransactionManager {
         partition.next_sequence = advance(partition.next_sequence, batch.wire.values.len() as u32);
     }
 
-    /// A batch was acknowledged.
+    /// Records an acknowledged batch.
     pub(super) fn completed(&self, partition: &mut PartitionState, batch: &ProducerBatch) {
         if let Some(last) = batch.last_sequence() {
             partition.last_acked = Some(partition.last_acked.map_or(last, |acked| acked.max(last)));
         }
     }
 
-    /// Whether a failed batch is worth another attempt (`TransactionManager.canRetry`). May ask for an epoch bump.
+    /// Returns whether a failed batch can be retried (`TransactionManager.canRetry`). May request an epoch bump.
     pub(super) fn can_retry(
         &mut self,
         index: u32,
@@ -121,7 +122,7 @@ impl TransactionManager {
         }
     }
 
-    /// A batch failed for good with its attempts not exhausted: its sequence is missing now
+    /// Handles a batch that failed permanently. If its retries were not exhausted, it leaves a sequence gap
     /// (`TransactionManager.handleFailedBatch`).
     pub(super) fn failed(&mut self, index: u32, adjust_sequences: bool) {
         if self.enabled && adjust_sequences {
@@ -129,7 +130,8 @@ impl TransactionManager {
         }
     }
 
-    /// A retried batch expired: whether the broker has its sequences is unknown (`markSequenceUnresolved`).
+    /// Records that a retried batch expired, so the broker may or may not have its sequences
+    /// (`markSequenceUnresolved`).
     pub(super) fn mark_unresolved(&mut self, index: u32, partition: &mut PartitionState, batch: &ProducerBatch) {
         let Some(last) = batch.last_sequence().filter(|_| self.enabled) else { return };
         let next = advance(last, 1);
@@ -142,8 +144,8 @@ impl TransactionManager {
         self.rewrite.insert(index);
     }
 
-    /// What the sender thread does at the head of each round: resolves sequences of drained partitions
-    /// (`maybeResolveSequences`) and bumps the epoch if that was asked for. Returns whether anything changed.
+    /// Resolves the sequences of drained partitions (`maybeResolveSequences`) and bumps the epoch if required, as the
+    /// sender does at the start of each iteration. Returns whether anything changed.
     pub(super) fn settle(&mut self, partitions: &mut [PartitionState]) -> bool {
         if self.unresolved.is_empty() && !self.bump_required {
             return false;
@@ -156,7 +158,8 @@ impl TransactionManager {
                 continue;
             }
             if !partition.is_next(partition.next_sequence) {
-                // All that was under way expired. Otherwise a later batch succeeded, and so did the expired one.
+                // All in-flight batches expired. Otherwise a later batch succeeded, which implies that the expired one
+                // did.
                 self.require_bump(index);
             }
             partition.unresolved = None;
@@ -169,7 +172,7 @@ impl TransactionManager {
         changed
     }
 
-    /// `bumpIdempotentProducerEpoch`: without asking anybody.
+    /// Bumps the epoch locally, without a request (`bumpIdempotentProducerEpoch`).
     fn bump(&mut self, partitions: &mut [PartitionState]) {
         let Some((id, epoch)) = self.identity else { return };
         self.bump_required = false;

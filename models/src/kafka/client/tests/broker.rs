@@ -1,4 +1,4 @@
-//! A broker that answers as it is told, keeps a log per partition, and remembers what it was asked.
+//! A scripted broker that keeps a log per partition and records the requests it receives.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::hash::{Hash, Hasher};
@@ -15,7 +15,7 @@ use crate::kafka::protocol::{
 use crate::time::{Instant, Span};
 use crate::world::{Ctx, In, KAFKA_PORT, Message, Timer};
 
-/// What to do with one produce request.
+/// Scripted behaviour for one produce request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Script {
     Append,
@@ -30,7 +30,7 @@ pub(super) enum Script {
 #[derive(Clone, Debug, Default)]
 pub(super) struct FakeBroker {
     pub(super) id: BrokerId,
-    /// What it tells of the cluster.
+    /// The brokers listed in its metadata responses.
     pub(super) brokers: Vec<BrokerId>,
     pub(super) leaders: BTreeMap<TopicPartition, (Option<BrokerId>, i32)>,
     /// One per produce request; appends when there is none left.
@@ -41,11 +41,11 @@ pub(super) struct FakeBroker {
     pub(super) seen: Vec<(Instant, ConnId, Request)>,
     pub(super) closed: Vec<Instant>,
     pub(super) next_producer: u64,
-    /// The follower to which it sends readers.
+    /// The preferred read replica that it returns.
     pub(super) prefers: Option<BrokerId>,
     /// The leader that its responses name.
     pub(super) hint: Option<CurrentLeader>,
-    /// It serves readers as a follower.
+    /// Whether it serves consumers as a follower.
     pub(super) serves: bool,
     pub(super) session: BTreeMap<TopicPartition, FetchPartition>,
     pub(super) session_epoch: u32,

@@ -50,7 +50,7 @@ fn position(harness: &Harness<Node>, partition: TopicPartition) -> Option<u64> {
     consumer.position(partition)
 }
 
-/// Offset and value of everything that was read of [`P0`], in order.
+/// Returns the offset and value of every record read from [`P0`], in order.
 fn read(harness: &Harness<Node>) -> Vec<(u64, u64)> {
     let polls = harness.seen().into_iter().filter_map(|what| match what {
         Observation::Poll { partition: P0, base_offset, values, .. } => Some((base_offset, values)),
@@ -72,7 +72,7 @@ fn fetches(harness: &Harness<Node>, broker: u16) -> Vec<&FetchRequest> {
 }
 
 #[test]
-fn everything_is_read_from_the_earliest_offset_and_the_end_is_told_once() {
+fn everything_is_read_from_the_earliest_offset_and_the_end_offset_is_reported_once() {
     let mut harness = consumer(2, "earliest");
     append(&mut harness, 1, P0, 0, &[10, 11]);
     append(&mut harness, 1, P0, 0, &[12]);
@@ -162,7 +162,7 @@ fn an_offset_out_of_range_is_reset_by_the_policy() {
         assert_eq!(resets(&harness), expected, "{reset}");
         assert_eq!(position(&harness, P0), to);
     };
-    // The log was lost and begun anew under the same leader epoch, so that validation has nothing to notice.
+    // The log was lost and recreated in the same leader epoch, so validation cannot detect it.
     check("latest", &[(3, 1)], Some(1));
     check("earliest", &[(3, 0)], Some(1));
     check("none", &[], Some(3));
@@ -203,7 +203,7 @@ fn a_new_position_is_where_the_policy_says() {
     check("none", &[(0, 10), (1, 11), (2, 12)], 0);
 }
 
-/// KIP-392: records come from the follower that the leader names, until the preference is as old as metadata may be.
+/// KIP-392: the consumer reads from the preferred follower until `metadata.max.age.ms` has passed.
 #[test]
 fn a_preferred_follower_is_read_until_the_preference_ends() {
     let mut harness = consumer(1, "earliest");
@@ -220,9 +220,9 @@ fn a_preferred_follower_is_read_until_the_preference_ends() {
     assert_eq!(read(&harness), [(0, 10), (1, 11)], "after metadata.max.age.ms the leader is asked again");
 }
 
-/// KAFKA-7747 (G04): what was truncated and written anew below its position is never read.
+/// KAFKA-7747 (G04): records rewritten below the consumer's position after a truncation are never read.
 #[test]
-fn the_defect_goes_on_at_an_offset_of_another_history() {
+fn the_bug_keeps_its_offset_in_a_diverged_log() {
     let check = |defects: Defects, expected: &[(u64, u64)]| {
         let mut harness = consumer_with(1, "earliest", defects);
         append(&mut harness, 1, P0, 0, &[10, 11, 12]);
@@ -237,8 +237,8 @@ fn the_defect_goes_on_at_an_offset_of_another_history() {
     check(Defects::NONE.with(crate::defect::Defect::ConsumerBlindToTruncation), &[(3, 23)]);
 }
 
-/// X10: where a leader has more records, of an older epoch than was read last, the end that it names proves nothing. The repaired consumer
-/// goes back to where the histories part, if need be in several steps.
+/// X10: if the leader has more records in an epoch older than the last one read, its end offset proves nothing. The
+/// fixed consumer rewinds to the point of divergence, in several steps if necessary.
 #[test]
 fn a_longer_log_of_older_epochs_is_another_history() {
     let check =
@@ -265,9 +265,9 @@ fn a_longer_log_of_older_epochs_is_another_history() {
     let other: &[(i32, &[u64])] = &[(0, &[10, 20]), (2, &[21, 22])];
     check(three, other, Defects::NONE, &[(1, 20), (2, 21), (3, 22)]);
     check(three, other, defective, &[(3, 22)]);
-    // What was read is all there.
+    // The new leader has everything that was read.
     check(two, &[(0, &[10]), (2, &[11, 12, 13])], Defects::NONE, &[(3, 13)]);
-    // The log of the older epoch ends before it: both go back, the defective one not far enough.
+    // The older epoch ends before the position: both consumers rewind, but the buggy one not far enough.
     let shorter: &[(i32, &[u64])] = &[(0, &[10, 20]), (4, &[21])];
     check(two, shorter, Defects::NONE, &[(1, 20), (2, 21)]);
     check(two, shorter, defective, &[(2, 21)]);

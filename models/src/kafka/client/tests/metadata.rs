@@ -61,9 +61,9 @@ fn a_refresh_is_due_when_asked_for_or_old_and_never_within_the_backoff() {
     assert_eq!((metadata.leader(0), metadata.due()), (Some(BrokerId(1)), now + age + backoff));
 }
 
-/// KIP-580: who learns nothing asks less and less often.
+/// KIP-580: the backoff grows while responses bring no changes.
 #[test]
-fn newer_clients_pause_longer_after_each_answer_without_news() {
+fn newer_clients_back_off_longer_after_each_unchanged_response() {
     let mut metadata = Metadata::new(partitions(1), false, Backoff::new(100, Some(1_000)), Span::from_secs(300));
     let mut random = Random::new(1, Purpose::Process, 0);
     let mut now = Instant::from_ns(7_000_000_000);

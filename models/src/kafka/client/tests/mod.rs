@@ -84,7 +84,7 @@ fn cluster(client: Node, led: u16) -> Harness<Node> {
 trait Broker {
     fn broker(&self, id: u16) -> &FakeBroker;
     fn broker_mut(&mut self, id: u16) -> &mut FakeBroker;
-    /// Both brokers now say that `leader` leads [`P0`].
+    /// Makes both brokers report `leader` as the leader of [`P0`].
     fn elect(&mut self, leader: Option<i32>, epoch: i32);
     fn script(&mut self, script: &[Script]);
     fn seen(&self) -> Vec<Observation>;

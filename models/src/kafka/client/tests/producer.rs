@@ -18,7 +18,8 @@ fn config(options: &[(&str, &str)]) -> ProducerConfig {
     config
 }
 
-/// A producer of `n` partitions whose first record comes after a second, when metadata and identity are there.
+/// Creates a producer for `n` partitions. Its first record is sent after one second, when it has metadata and a
+/// producer id.
 fn producer(n: u16, interval: Span, options: &[(&str, &str)]) -> Harness<Node> {
     let spec = ProducerSpec {
         skew_ppm: 0,
@@ -128,7 +129,7 @@ fn each_answer_has_the_outcome_of_the_table() {
     check(idempotent, &[Refuse(E::MessageTooLarge)], Fail(E::MessageTooLarge), Some((0, 0)));
     check(idempotent, &[Refuse(E::UnknownServerError)], Unknown(E::UnknownServerError), Some((0, 0)));
 
-    // What an error proves shows when the attempts are exhausted.
+    // Once retries are exhausted, the error decides between a definite and an indeterminate failure.
     let once: &[(&str, &str)] = &[("retries", "0")];
     let twice: &[(&str, &str)] = &[("retries", "1"), ("enable.idempotence", "false")];
     check(once, &[Refuse(E::NotEnoughReplicas)], Fail(E::NotEnoughReplicas), None);
@@ -141,7 +142,7 @@ fn each_answer_has_the_outcome_of_the_table() {
 }
 
 #[test]
-fn only_doubtful_metadata_are_renewed() {
+fn only_invalid_metadata_errors_trigger_a_refresh() {
     let check = |error, expected: usize| {
         let mut harness = producer(1, Span::from_ms(10), &[]);
         harness.script(&[Script::Refuse(error)]);
@@ -159,7 +160,7 @@ fn only_doubtful_metadata_are_renewed() {
 }
 
 #[test]
-fn a_question_for_metadata_goes_before_what_waits_to_be_sent() {
+fn a_metadata_request_goes_before_queued_batches() {
     let mut harness = producer(2, Span::from_us(1_200), &[("max.in.flight.requests.per.connection", "1")]);
     for id in [1, 2] {
         harness.broker_mut(id).brokers = vec![BrokerId(1)];
@@ -184,8 +185,8 @@ fn a_lost_connection_brings_the_batches_back_one_at_a_time_and_in_order() {
     send(&mut harness, 6);
     harness.run_for(Span::from_secs(5));
     let all: Vec<_> = harness.broker(1).logs[&P0].iter().flat_map(|batch| batch.values.to_vec()).collect();
-    // The fake does not check sequences: the batch that was appended before the connection closed stands early.
-    assert_eq!(all.len(), 6, "no copy, no loss: {all:?}");
+    // The fake broker does not check sequences, so the batch appended before the disconnect is out of order.
+    assert_eq!(all.len(), 6, "no duplicates, no loss: {all:?}");
     assert_eq!(outcomes(&harness).iter().map(|(value, _)| *value).collect::<Vec<_>>(), sent(&harness));
     let sequences: Vec<u32> = marks(&harness).iter().map(|mark| mark.1).collect();
     let lost = &sequences[1..4];
@@ -229,7 +230,7 @@ fn delivery_timeout_leaves_the_outcome_unknown_and_bumps_the_epoch() {
     assert!(harness.observed.last().is_some_and(|o| o.at - begun >= Span::from_ms(119_998)));
     assert!(the_producer(&mut harness).is_drained());
 
-    // The next life of the application's loop, by hand: what it sends begins a new epoch.
+    // A second record, sent after the first has expired, starts a new epoch.
     let mut harness = producer(1, Span::from_secs(125), &[]);
     harness.script(&[Script::Silence; 4]);
     send(&mut harness, 2);
@@ -258,13 +259,13 @@ fn without_acks_success_is_what_was_written_to_the_socket() {
     harness.script(&[Script::Silence, Script::Silence]);
     send(&mut harness, 2);
     assert_eq!(outcomes(&harness).iter().map(|(_, o)| *o).collect::<Vec<_>>(), [Outcome::Ok(None); 2]);
-    assert_eq!(marks(&harness), [], "nobody answers, so nothing is numbered");
+    assert_eq!(marks(&harness), [], "acks=0 disables idempotence");
     let acks = |what: &Observation| matches!(what, Observation::SendOk { acks: Acks::None, latency: Span::ZERO, .. });
     assert!(harness.seen().iter().any(acks));
 }
 
 #[test]
-fn requests_under_way_are_bounded() {
+fn in_flight_requests_are_bounded() {
     let check = |limit: usize, options: &[(&str, &str)]| {
         let mut harness = producer(1, Span::from_ms(10), options);
         harness.script(&[Script::Silence; 100]);
