@@ -1,8 +1,9 @@
-//! `IncrementalCooperativeAssignor`: who runs which task (KIP-415).
+//! `IncrementalCooperativeAssignor`: assigns tasks to workers (KIP-415).
 //!
-//! What a worker had that is gone is held back for a while, in case the worker returns. The assignor knows what was there by its own
-//! memory alone, which ends with its process; and a worker that comes back does so under a new name. So the only worker of a group
-//! that lost its membership for a moment waits for itself, while a new process gets everything at once.
+//! The tasks of a departed worker are withheld for a while in case it returns. The assignor knows the previous
+//! assignment only from its own memory, which is lost with its process, and a returning worker has a new member id. So
+//! a group's only worker waits for itself after briefly losing its membership, while a restarted process gets all tasks
+//! immediately.
 //!
 //! Connectors are not modelled, only their tasks.
 
@@ -14,47 +15,47 @@ use crate::time::{Instant, Span};
 /// The tasks of each member.
 pub(super) type Shares = BTreeMap<MemberId, BTreeSet<u16>>;
 
-/// What the leader of a worker group remembers of its own decisions.
+/// The state that the leader of a worker group keeps from its previous assignments.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Assignor {
     previous: BTreeSet<u16>,
     revoked: BTreeSet<u16>,
     members: BTreeSet<MemberId>,
     generation: Option<i32>,
-    /// Members that had nothing while lost tasks were held back.
+    /// Members that were idle while lost tasks were withheld.
     candidates: BTreeSet<MemberId>,
-    /// When tasks that are held back are given away.
+    /// Time at which the withheld tasks are reassigned.
     due: Option<Instant>,
 }
 
-/// What is to be decided.
+/// The inputs of one assignment.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Question<'a> {
     pub(super) now: Instant,
-    /// How many tasks there are.
+    /// Total number of tasks.
     pub(super) tasks: u16,
-    /// What each member says that it runs.
+    /// The tasks that each member reports running.
     pub(super) reported: &'a Shares,
     /// The generation that is being formed.
     pub(super) generation: i32,
     /// The last generation whose assignment this worker got.
     pub(super) completed: Option<i32>,
-    /// `scheduled.rebalance.max.delay.ms`. At 0 nothing is held back.
+    /// `scheduled.rebalance.max.delay.ms`. At 0, no tasks are withheld.
     pub(super) max_delay: Span,
     /// [`Defect::LostTasksForgotten`](crate::defect::Defect::LostTasksForgotten)
     pub(super) forgets: bool,
 }
 
 impl Assignor {
-    /// Divides the tasks. Members that have to give some up get them off their share now, and others get them in the rebalance
-    /// that follows. The second value is how long tasks are held back; the group is to meet again then.
+    /// Assigns the tasks. Revoked tasks are removed now and given to other members in the next rebalance. The second
+    /// value is the delay for which lost tasks are withheld, after which the group must rebalance again.
     pub(super) fn assign(&mut self, question: Question<'_>) -> (Shares, Option<Span>) {
         let Question { reported, generation, .. } = question;
         if self.generation != question.completed {
             self.previous.clear();
         }
         let active: BTreeSet<u16> = reported.values().flatten().copied().collect();
-        // A revocation that was not followed is made again.
+        // A revocation that was ignored is repeated.
         if !std::mem::take(&mut self.revoked).is_disjoint(&active) {
             self.previous.clone_from(&active);
         }
@@ -81,7 +82,7 @@ impl Assignor {
         (shares, delay)
     }
 
-    /// `handleLostAssignments`. Returns for how long what is lost is held back.
+    /// `handleLostAssignments`. Returns the delay for which lost tasks are withheld.
     fn handle_lost(
         &mut self,
         question: Question<'_>,
@@ -95,7 +96,7 @@ impl Assignor {
             return None;
         }
         match self.due {
-            // Nobody has gone: somebody did not get its assignment.
+            // No member left, so one of them missed its assignment.
             None if self.members.iter().all(|member| reported.contains_key(member)) => {
                 new.extend(lost);
                 None
@@ -131,13 +132,13 @@ impl Assignor {
     }
 }
 
-/// Tasks that several members run: all of them are to stop.
+/// Returns the tasks that several members run; they are revoked from all of them.
 fn twice(reported: &Shares) -> BTreeSet<u16> {
     let mut seen = BTreeSet::new();
     reported.values().flatten().filter(|task| !seen.insert(**task)).copied().collect()
 }
 
-/// `performTaskRevocation`: what members have above the average if there are members without any task.
+/// `performTaskRevocation`: if some members are idle, returns the tasks that the others have above the average.
 fn surplus(tasks: u16, reported: &Shares, revoked: &BTreeSet<u16>) -> Vec<u16> {
     let own = |share: &BTreeSet<u16>| -> Vec<u16> { share.difference(revoked).copied().collect() };
     let shares: Vec<Vec<u16>> = reported.values().map(own).collect();
@@ -165,7 +166,8 @@ mod tests {
         of.iter().map(|(member, tasks)| (MemberId(*member), tasks.iter().copied().collect())).collect()
     }
 
-    /// Asks once a generation, as a leader does that gets each of its own assignments. Then the delay, and whether it has the defect.
+    /// A group leader that assigns once per generation and receives each of its own assignments. The fields are the
+    /// assignor, the generation, the maximum delay, and whether the bug is enabled.
     struct Leader(Assignor, i32, Span, bool);
 
     impl Leader {
@@ -195,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_lost_worker_had_goes_to_whoever_came_without_tasks() {
+    fn a_lost_workers_tasks_go_to_members_that_joined_idle() {
         let mut leader = Leader::new();
         assert_eq!(leader.ask(0, 4, &[(1, &[]), (2, &[])]), (shares(&[(1, &[0, 2]), (2, &[1, 3])]), None));
         assert_eq!(leader.ask(20, 4, &[(1, &[0, 2])]), (shares(&[(1, &[0, 2])]), Some(DELAY)));
@@ -215,7 +217,7 @@ mod tests {
             leader.ask(0, 2, &[(1, &[]), (2, &[])]);
             let lost: &[u16] = if forgets { &[] } else { &[1] };
             assert_eq!(leader.ask(20, 2, &[(1, &[0]), (3, &[])]), (shares(&[(1, &[0]), (3, lost)]), None));
-            // If the group meets for another reason, the delay of nothing is over.
+            // By the next rebalance, the zero delay has elapsed.
             assert_eq!(leader.ask(90, 2, &[(1, &[0]), (3, lost)]), (shares(&[(1, &[0]), (3, &[1])]), None));
         }
     }
@@ -229,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn a_task_that_two_run_is_taken_from_both_and_given_anew() {
+    fn a_duplicated_task_is_revoked_from_both_workers_and_reassigned() {
         let mut leader = Leader::new();
         leader.ask(0, 2, &[(1, &[]), (2, &[])]);
         assert_eq!(leader.ask(9, 2, &[(1, &[0, 1]), (2, &[1])]).0, shares(&[(1, &[0]), (2, &[])]));

@@ -1,4 +1,5 @@
-//! `KafkaBasedLog`: a topic that keeps what a worker must not forget. Who writes to it reads it from its start, and goes on reading.
+//! `KafkaBasedLog`: a topic that holds a worker's persistent state. Its writer also reads it from the beginning and
+//! keeps tailing it.
 
 use std::hash::Hash;
 use std::sync::Arc;
@@ -9,15 +10,15 @@ use crate::kafka::config::{ConsumerConfig, ProducerConfig};
 use crate::time::{Instant, Span};
 use crate::world::{Ctx, In};
 
-/// How long an answer to the question for the log's end is waited for.
+/// Retry interval for end offset requests.
 const ASK_AGAIN: Span = Span::from_ms(500);
 
-/// Reads a topic from its start, and knows when it has read all that stood there.
+/// Reads a topic from the beginning and detects when it has caught up.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct LogReader {
     consumer: KafkaConsumer,
     partitions: Arc<[TopicPartition]>,
-    /// Since when somebody waits for the end, and when the leaders were last asked for it.
+    /// Start time of the current read to the end, and time of the last end offset request.
     waits: Option<(Instant, Instant)>,
 }
 
@@ -35,8 +36,8 @@ impl LogReader {
         self.consumer.close(ctx);
     }
 
-    /// `readToEnd`: from the first call on the end is looked for; true once all that stood there has been read. Whoever waits calls
-    /// again, at least once a second.
+    /// `readToEnd`: the first call requests the end offsets; returns true once they have been reached. The caller must
+    /// poll at least once a second.
     pub(super) fn is_read_to_end(&mut self, ctx: &mut Ctx<'_>) -> bool {
         let (since, asked) = match self.waits {
             Some((since, asked)) => (since, Some(asked)),
@@ -60,7 +61,7 @@ impl LogReader {
         false
     }
 
-    /// What has come since the last call.
+    /// Takes the records received since the last call.
     pub(super) fn take_records(&mut self) -> Vec<Fetched> {
         self.consumer.take_records()
     }
@@ -73,7 +74,7 @@ impl LogReader {
         self.consumer.on_input(ctx, input);
     }
 
-    /// To be called after each input, and when records were taken.
+    /// Must be called after each input and after taking records.
     pub(super) fn run(&mut self, ctx: &mut Ctx<'_>) {
         self.consumer.run(ctx);
     }
@@ -88,7 +89,7 @@ pub(super) struct BackingLog {
 
 impl BackingLog {
     pub(super) fn new(reader: ClientSpec<ConsumerConfig>, writer: ClientSpec<ProducerConfig>) -> Self {
-        assert_eq!(reader.partitions, writer.partitions, "what is written is read");
+        assert_eq!(reader.partitions, writer.partitions, "the reader and the writer must use the same partitions");
         Self { reader: LogReader::new(reader), writer: KafkaProducer::new(writer, false) }
     }
 
@@ -107,8 +108,8 @@ impl BackingLog {
         self.reader.is_read_to_end(ctx)
     }
 
-    /// Writes a record of `size` bytes to the partition at a position of the list. False if the producer takes nothing now: it waits for
-    /// metadata or memory.
+    /// Writes a record of `size` bytes to the partition with that index in the list. Returns false if the producer is
+    /// blocked on metadata or memory.
     pub(super) fn write(&mut self, ctx: &mut Ctx<'_>, partition: u32, value: ValueId, size: u32) -> bool {
         let takes = !self.writer.is_blocked();
         if takes {
@@ -117,12 +118,12 @@ impl BackingLog {
         takes
     }
 
-    /// Whether nothing is under way.
+    /// Returns whether all writes have completed.
     pub(super) fn is_written(&self) -> bool {
         self.writer.is_drained()
     }
 
-    /// What has come since the last call.
+    /// Takes the records received since the last call.
     pub(super) fn take_records(&mut self) -> Vec<Fetched> {
         self.reader.take_records()
     }
@@ -139,7 +140,7 @@ impl BackingLog {
         }
     }
 
-    /// To be called after each input, and when records were taken.
+    /// Must be called after each input and after taking records.
     pub(super) fn run(&mut self, ctx: &mut Ctx<'_>) {
         self.reader.run(ctx);
         self.writer.run(ctx);

@@ -1,4 +1,4 @@
-//! What members of consumer groups and coordinators say to each other, and what a coordinator writes down.
+//! Requests and responses between group members and coordinators, and the records that a coordinator persists.
 
 use std::sync::Arc;
 
@@ -8,148 +8,149 @@ use crate::kafka::protocol::ErrorCode;
 use crate::time::Span;
 
 crate::numbered! {
-    /// A question. The fields follow the versions of 3.6.
+    /// A group protocol request. The fields follow the API versions of Kafka 3.6.
     #[derive(Clone, Debug, PartialEq, Eq)]
     pub enum GroupRequest {
-        /// Which broker coordinates the group? Any broker answers.
+        /// Looks up the group's coordinator (`FindCoordinatorRequest`). Any broker can answer.
         FindCoordinator {
             /// The group.
             group: Group,
         } = 0,
-        /// Let me in, or: I know of the rebalance.
+        /// Joins the group, or rejoins it during a rebalance (`JoinGroupRequest`).
         Join(JoinGroup) = 1,
-        /// What is mine? The leader brings the answer along.
+        /// Requests the member's assignment; the leader's request carries all assignments (`SyncGroupRequest`).
         Sync(SyncGroup) = 2,
-        /// I live.
+        /// Keeps the member's session alive (`HeartbeatRequest`).
         Heartbeat(Membership) = 3,
-        /// I go.
+        /// Leaves the group (`LeaveGroupRequest`).
         Leave {
             /// The group.
             group: Group,
-            /// Who goes.
+            /// The leaving member.
             member: MemberId,
         } = 4,
-        /// Keep these positions.
+        /// Commits offsets (`OffsetCommitRequest`).
         Commit(OffsetCommit) = 5,
-        /// Which positions were kept?
+        /// Fetches committed offsets (`OffsetFetchRequest`).
         Fetch {
             /// The group.
             group: Group,
-            /// Of which partitions.
+            /// The partitions to look up.
             partitions: Arc<[TopicPartition]>,
         } = 6,
-        /// The same with `RequireStable`, as consumers ask: since 4.0 the response waits for commits in progress.
+        /// OffsetFetch with `RequireStable`, as consumers send it. Since 4.0 the response waits for commits in
+        /// progress.
         FetchStable {
             /// The group.
             group: Group,
-            /// Of which partitions.
+            /// The partitions to look up.
             partitions: Arc<[TopicPartition]>,
         } = 7,
     }
 }
 
 crate::numbered! {
-    /// An answer.
+    /// A group protocol response.
     #[derive(Clone, Debug, PartialEq, Eq)]
     pub enum GroupResponse {
-        /// To [`GroupRequest::FindCoordinator`].
+        /// Response to [`GroupRequest::FindCoordinator`].
         Coordinator(Result<BrokerId, ErrorCode>) = 0,
-        /// To [`GroupRequest::Join`].
+        /// Response to [`GroupRequest::Join`].
         Join(Result<Joined, JoinRefused>) = 1,
-        /// To [`GroupRequest::Sync`]: the member's share.
+        /// Response to [`GroupRequest::Sync`]: the member's assignment.
         Sync(Result<Arc<[TopicPartition]>, ErrorCode>) = 2,
-        /// To [`GroupRequest::Heartbeat`].
+        /// Response to [`GroupRequest::Heartbeat`].
         Heartbeat(ErrorCode) = 3,
-        /// To [`GroupRequest::Leave`].
+        /// Response to [`GroupRequest::Leave`].
         Leave(ErrorCode) = 4,
-        /// To [`GroupRequest::Commit`]; all its partitions share one fate here.
+        /// Response to [`GroupRequest::Commit`]. The model uses one error code for all partitions.
         Commit(ErrorCode) = 5,
-        /// To [`GroupRequest::Fetch`]: the positions, `None` where none was kept.
+        /// Response to [`GroupRequest::Fetch`]: the committed offsets, `None` for partitions without one.
         Fetch(Result<KeptPositions, ErrorCode>) = 6,
     }
 }
 
-/// Who speaks, and which generation of the group it believes in.
+/// The sender of a request and the generation it belongs to.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Membership {
     /// The group.
     pub group: Group,
     /// The member.
     pub member: MemberId,
-    /// The generation; rises with each rebalance.
+    /// The generation, which increases with each rebalance.
     pub generation: i32,
 }
 
-/// See [`GroupRequest::Join`].
+/// The body of [`GroupRequest::Join`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct JoinGroup {
     /// The group.
     pub group: Group,
-    /// Who asks; `None` before it has been given an id.
+    /// The member id; `None` until one has been assigned.
     pub member: Option<MemberId>,
-    /// How long it may be silent.
+    /// The time without a heartbeat after which the member is removed.
     pub session_timeout: Span,
-    /// How long it may take to join again.
+    /// The time the member may take to rejoin during a rebalance.
     pub rebalance_timeout: Span,
-    /// How it would have partitions divided, the most wanted first.
+    /// The supported assignment strategies, in order of preference.
     pub strategies: Arc<[Strategy]>,
-    /// What it reads, and what it had.
+    /// The subscribed topics and previously owned partitions.
     pub subscription: Subscription,
 }
 
-/// What a member tells the leader of itself.
+/// The member metadata that the group leader uses for assignment.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Subscription {
-    /// What it reads.
+    /// The subscribed topics.
     pub topics: Arc<[Topic]>,
-    /// What it had in the last generation that it knows; for [`Strategy::Sticky`].
+    /// The partitions it owned in its last known generation, for [`Strategy::Sticky`].
     pub owned: Arc<[TopicPartition]>,
 }
 
-/// A member is in the new generation.
+/// A successful JoinGroup response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Joined {
     /// The generation.
     pub generation: i32,
-    /// How partitions are to be divided.
+    /// The selected assignment strategy.
     pub strategy: Strategy,
-    /// The member that divides them.
+    /// The member that computes the assignment.
     pub leader: MemberId,
     /// All members, for the leader; empty for the others.
     pub members: Arc<[(MemberId, Subscription)]>,
 }
 
-/// A member is not let in.
+/// A failed JoinGroup response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct JoinRefused {
-    /// Why.
+    /// The error.
     pub error: ErrorCode,
-    /// With `MemberIdRequired` the id to come back with (KIP-394).
+    /// With `MemberIdRequired`, the id to rejoin with (KIP-394).
     pub member: Option<MemberId>,
 }
 
-/// See [`GroupRequest::Sync`].
+/// The body of [`GroupRequest::Sync`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct SyncGroup {
-    /// Who asks.
+    /// The sender.
     pub membership: Membership,
-    /// How the leader divides the partitions; empty from others.
+    /// The leader's assignment; empty for other members.
     pub assignment: Assignment,
 }
 
-/// Who reads what.
+/// The partitions assigned to each member.
 pub type Assignment = Arc<[(MemberId, Arc<[TopicPartition]>)]>;
 
-/// See [`GroupRequest::Commit`].
+/// The body of [`GroupRequest::Commit`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct OffsetCommit {
-    /// Who asks.
+    /// The sender.
     pub membership: Membership,
-    /// The positions.
+    /// The offsets to commit.
     pub offsets: Arc<[(TopicPartition, Position)]>,
 }
 
-/// A position that is or was kept.
+/// A committed offset, or one to be committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Position {
     /// The next offset to read.
@@ -158,28 +159,28 @@ pub struct Position {
     pub leader_epoch: Option<i32>,
 }
 
-/// Positions of a group, `None` where none was kept.
+/// A group's committed offsets; `None` for partitions without one.
 pub type KeptPositions = Arc<[(TopicPartition, Option<Position>)]>;
 
 crate::numbered! {
     /// A record of `__consumer_offsets`.
     #[derive(Clone, Debug, PartialEq, Eq)]
     pub enum CoordinatorRecord {
-        /// A position was committed.
+        /// An offset commit.
         Offset {
-            /// By which group.
+            /// The group.
             group: Group,
-            /// Of which partition.
+            /// The partition.
             partition: TopicPartition,
-            /// The position.
+            /// The committed offset.
             position: Position,
         } = 0,
-        /// A generation of a group, with its members and what is theirs.
+        /// A group generation, with its members and their assignments.
         Generation(Arc<StoredGroup>) = 1,
     }
 }
 
-/// What is written of a group.
+/// The persisted metadata of a group.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct StoredGroup {
     /// The group.
@@ -188,29 +189,29 @@ pub struct StoredGroup {
     pub generation: i32,
     /// Its leader; `None` if it is empty.
     pub leader: Option<MemberId>,
-    /// How partitions were divided.
+    /// The assignment strategy.
     pub strategy: Option<Strategy>,
     /// The members.
     pub members: Vec<StoredMember>,
 }
 
-/// What is written of a member.
+/// The persisted metadata of a member.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct StoredMember {
     /// Its id.
     pub member: MemberId,
-    /// How long it may be silent.
+    /// Its session timeout.
     pub session_timeout: Span,
-    /// How long it may take to join again.
+    /// Its rebalance timeout.
     pub rebalance_timeout: Span,
-    /// What it told of itself.
+    /// Its subscription.
     pub subscription: Subscription,
-    /// What is its.
+    /// Partitions assigned to this member.
     pub assignment: Arc<[TopicPartition]>,
 }
 
 impl CoordinatorRecord {
-    /// Bytes of the record, roughly.
+    /// Returns the approximate size of the record in bytes.
     pub fn size(&self) -> u32 {
         match self {
             Self::Offset { group, .. } => 70 + group.0.len() as u32,
@@ -229,7 +230,7 @@ impl Subscription {
 }
 
 impl GroupRequest {
-    /// Bytes of the body on the wire, roughly.
+    /// Returns the approximate size of the body on the wire, in bytes.
     pub fn wire_size(&self) -> u32 {
         match self {
             Self::FindCoordinator { group } => 4 + group.0.len() as u32,
@@ -245,7 +246,7 @@ impl GroupRequest {
 }
 
 impl GroupResponse {
-    /// Bytes of the body on the wire, roughly.
+    /// Returns the approximate size of the body on the wire, in bytes.
     pub fn wire_size(&self) -> u32 {
         match self {
             Self::Coordinator(_) => 30,

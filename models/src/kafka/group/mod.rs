@@ -1,12 +1,12 @@
-//! `GroupCoordinator` and `GroupMetadataManager`: a broker's part as coordinator of consumer groups (classic protocol).
+//! `GroupCoordinator` and `GroupMetadataManager`: the broker's coordinator for consumer groups (classic protocol).
 //!
-//! A group belongs to the leader of one partition of `__consumer_offsets`. What has to outlast the coordinator, generations
-//! and committed offsets, is appended to that partition's log with `acks=all` through the ordinary replica; everything
-//! else is memory, lost with the process and unloaded when leadership goes. [`load`] follows leadership, [`join`] and
-//! [`sync`] are the rebalance, [`expiry`] what time alone does, [`offsets`] commits and fetches. Since 4.0 the
-//! protocol is the same, but writes follow the rules of [`runtime`].
+//! A group is coordinated by the leader of one partition of `__consumer_offsets`. Generations and committed offsets
+//! must outlive the coordinator, so they are appended to that partition with `acks=all` through the ordinary replica.
+//! All other state is in memory: it is lost with the process and unloaded when leadership moves. [`load`] follows
+//! leadership, [`join`] and [`sync`] implement the rebalance, [`expiry`] handles timeouts, and [`offsets`] handles
+//! commits and fetches. Since 4.0 the protocol is the same, but writes follow the rules of [`runtime`].
 //!
-//! Not modelled: static membership, transactional commits, cooperative rebalancing, expiry of offsets, `group.max.size`.
+//! Not modelled: static membership, transactional commits, cooperative rebalancing, offset expiry, `group.max.size`.
 
 mod expiry;
 mod join;
@@ -38,14 +38,14 @@ use crate::observation::Observation;
 use crate::time::{Instant, Span};
 use crate::world::{Ctx, Timer};
 
-/// What the coordinator works with while it handles something: the broker's own replicas, and the world.
+/// The parts of the broker that the coordinator uses while it handles an input.
 #[derive(Debug)]
 pub struct Host<'a, 'c> {
-    /// The world.
+    /// The process context.
     pub ctx: &'a mut Ctx<'c>,
-    /// Where records are kept.
+    /// The replicas that store the coordinator's records.
     pub replicas: &'a mut ReplicaManager,
-    /// What the broker knows of the cluster.
+    /// The broker's metadata cache.
     pub cache: &'a MetadataCache,
 }
 
@@ -55,18 +55,18 @@ impl Host<'_, '_> {
     }
 }
 
-/// What follows when records are appended, or when that failed.
+/// The action to take when an append completes or fails.
 #[derive(Clone, Debug, Hash)]
 enum Pending {
-    /// Positions are kept: the member hears of it, unless its request has timed out.
+    /// Respond to an offset commit, unless the request has already timed out.
     Commit { origin: Option<Origin>, commit: OffsetCommit },
-    /// The leader's assignment is stored: everybody gets its share.
+    /// Send each member its part of the leader's assignment.
     Assignment { group: Group, generation: i32, shares: messages::Assignment },
-    /// The group is empty; nobody waits.
+    /// No action: the group is empty.
     Nothing,
 }
 
-/// Appends that are not answered.
+/// Appends in progress.
 #[derive(Clone, Debug, Default, Hash)]
 struct Appends {
     last: u64,
@@ -106,19 +106,19 @@ fn write_timeout(config: &BrokerConfig) -> Span {
 pub struct GroupCoordinator {
     config: Arc<BrokerConfig>,
     defects: Defects,
-    /// Per partition the largest leader epoch under which it was loaded or unloaded (KAFKA-10614).
+    /// The highest leader epoch at which each partition was loaded or unloaded (KAFKA-10614).
     epochs: BTreeMap<u16, i32>,
     partitions: BTreeMap<u16, Role>,
     loads: BTreeMap<u64, Load>,
     last_load: u64,
     groups: BTreeMap<Group, GroupMetadata>,
     appends: Appends,
-    /// For when the timer is set.
+    /// The time for which the timer is set.
     armed: Option<Instant>,
 }
 
 impl GroupCoordinator {
-    /// A coordinator of nothing yet.
+    /// Creates a coordinator without any groups.
     pub fn new(config: Arc<BrokerConfig>, defects: Defects) -> Self {
         Self {
             config,
@@ -133,19 +133,19 @@ impl GroupCoordinator {
         }
     }
 
-    /// The same with the write rules of Kafka 4.0 and later.
+    /// Switches to the write rules of Kafka 4.0 and later.
     #[must_use]
     pub(in crate::kafka) fn with_runtime(mut self) -> Self {
         self.appends.runtime = Some(Runtime::default());
         self
     }
 
-    /// The partition of `__consumer_offsets` that a group belongs to.
+    /// Returns the partition of `__consumer_offsets` that a group belongs to.
     pub fn partition_of(&self, group: &Group) -> TopicPartition {
         offsets_partition(group, self.config.offsets_topic_num_partitions)
     }
 
-    /// Handles a request other than FindCoordinator. The answer may come with a later input.
+    /// Handles a request other than FindCoordinator. The response may be sent on a later input.
     pub fn handle(&mut self, host: &mut Host<'_, '_>, origin: Origin, request: GroupRequest) {
         match request {
             GroupRequest::FindCoordinator { .. } => {
@@ -178,7 +178,7 @@ impl GroupCoordinator {
         self.arm(host.ctx);
     }
 
-    /// Something happened to the broker's replicas that concerns coordinators.
+    /// Handles a coordinator event from the replica manager.
     pub fn on_event(&mut self, host: &mut Host<'_, '_>, event: CoordinatorEvent) {
         match event {
             CoordinatorEvent::Elected { partition, leader_epoch } => self.elected(host, partition, leader_epoch),
@@ -191,7 +191,7 @@ impl GroupCoordinator {
         self.arm(host.ctx);
     }
 
-    /// The coordinator's timer fired.
+    /// Handles the coordinator's timer.
     pub fn on_timer(&mut self, host: &mut Host<'_, '_>) {
         self.armed = None;
         self.expire_writes(host);
@@ -199,7 +199,7 @@ impl GroupCoordinator {
         self.arm(host.ctx);
     }
 
-    /// `validateGroupStatus`: whether this broker coordinates the group.
+    /// `validateGroupStatus`: checks that this broker coordinates the group.
     fn check(&self, group: &Group) -> Result<(), ErrorCode> {
         match self.partitions.get(&self.partition_of(group).partition) {
             Some(Role::Owned { .. }) => Ok(()),
@@ -208,7 +208,7 @@ impl GroupCoordinator {
         }
     }
 
-    /// The leader epoch under which the group's partition was loaded.
+    /// Returns the leader epoch at which the group's partition was loaded.
     fn epoch_of(&self, group: &Group) -> i32 {
         match self.partitions.get(&self.partition_of(group).partition) {
             Some(Role::Owned { leader_epoch }) => *leader_epoch,
@@ -227,7 +227,8 @@ impl GroupCoordinator {
         self.release(host, append, error);
     }
 
-    /// One timer for all deadlines. Heartbeats move deadlines away, not the timer: it looks again when it fires.
+    /// Sets one timer for the earliest deadline. Heartbeats postpone deadlines but not the timer, which rechecks them
+    /// when it fires.
     fn arm(&mut self, ctx: &mut Ctx<'_>) {
         let write = self.appends.runtime.as_ref().and_then(Runtime::next_deadline);
         let Some(first) = self.groups.values().filter_map(GroupMetadata::next_deadline).chain(write).min() else {
@@ -241,10 +242,10 @@ impl GroupCoordinator {
     }
 }
 
-/// `GroupMetadataManager.partitionFor`: `Utils.abs(groupId.hashCode)` over the number of partitions.
+/// `GroupMetadataManager.partitionFor`: `Utils.abs(groupId.hashCode)` modulo the number of partitions.
 pub fn offsets_partition(group: &Group, partitions: u32) -> TopicPartition {
     let hash = group.0.encode_utf16().fold(0i32, |hash, unit| hash.wrapping_mul(31).wrapping_add(unit.into()));
-    // `Utils.abs` makes 0 of the least integer.
+    // `Utils.abs` maps `Integer.MIN_VALUE` to 0.
     let hash = hash.checked_abs().unwrap_or(0).unsigned_abs();
     TopicPartition { topic: Topic::CONSUMER_OFFSETS, partition: (hash % partitions.max(1)) as u16 }
 }
@@ -260,13 +261,13 @@ fn observe_state(ctx: &mut Ctx<'_>, config: &BrokerConfig, name: &Group, group: 
     });
 }
 
-/// Reports a sign of life.
+/// Reports that a member's session was renewed.
 fn observe_heard(ctx: &mut Ctx<'_>, membership: &Membership) {
     let Membership { group, member, generation } = membership.clone();
     ctx.observe(Observation::MemberHeard { group, member, generation, clock: ctx.now });
 }
 
-/// The positions without their epochs, for observers.
+/// Strips the leader epochs from committed offsets, for observations.
 fn offsets_of(positions: &[(TopicPartition, Position)]) -> Arc<[(TopicPartition, u64)]> {
     positions.iter().map(|(partition, position)| (*partition, position.offset)).collect()
 }

@@ -27,13 +27,13 @@ impl GroupCoordinator {
     }
 
     fn may_commit(&mut self, host: &mut Host<'_, '_>, commit: &OffsetCommit) -> Result<(), ErrorCode> {
-        // `KafkaApis.handleOffsetCommitRequest` asks the metadata cache before the coordinator.
+        // `KafkaApis.handleOffsetCommitRequest` checks the metadata cache before it calls the coordinator.
         if commit.offsets.iter().any(|(partition, _)| !host.cache.contains(*partition)) {
             return Err(ErrorCode::UnknownTopicOrPartition);
         }
         let membership = &commit.membership;
         self.check(&membership.group)?;
-        // Whoever is no member may write the positions of a group that has none (`alterConsumerGroupOffsets`).
+        // A non-member may commit offsets for an empty group (`alterConsumerGroupOffsets`).
         if membership.generation < 0 {
             let group = self.groups.entry(membership.group.clone()).or_default();
             return if group.phase == Phase::Empty { Ok(()) } else { Err(ErrorCode::UnknownMemberId) };
@@ -44,7 +44,7 @@ impl GroupCoordinator {
         let member = group.members.get_mut(&membership.member).ok_or(ErrorCode::UnknownMemberId)?;
         member.heard(host.ctx.now);
         match phase {
-            // While members join, what they had read is still theirs to commit.
+            // During the join phase, members may still commit what they have read.
             Phase::Stable | Phase::PreparingRebalance(_) => {
                 observe_heard(host.ctx, membership);
                 Ok(())
@@ -54,7 +54,7 @@ impl GroupCoordinator {
         }
     }
 
-    /// The positions stand in the log, or could not be written. Only then memory follows.
+    /// Completes a commit after its append succeeded or failed. The in-memory offsets are updated only now.
     pub(super) fn committed(
         &mut self,
         host: &mut Host<'_, '_>,
@@ -88,7 +88,7 @@ impl GroupCoordinator {
             | ErrorCode::NotEnoughReplicas
             | ErrorCode::NotEnoughReplicasAfterAppend => ErrorCode::CoordinatorNotAvailable,
             ErrorCode::NotLeaderOrFollower | ErrorCode::KafkaStorageError => ErrorCode::NotCoordinator,
-            // INVALID_COMMIT_OFFSET_SIZE in the real protocol; a commit of this model never is that large.
+            // INVALID_COMMIT_OFFSET_SIZE in the real protocol; commits in this model are never that large.
             ErrorCode::MessageTooLarge => ErrorCode::InvalidRequest,
             error => error,
         };
@@ -97,7 +97,7 @@ impl GroupCoordinator {
         }
     }
 
-    /// Answered from memory, whoever asks: neither generation nor high watermark is looked at.
+    /// Serves committed offsets from memory to any client, without checking the generation or the high watermark.
     pub(super) fn fetch(
         &mut self,
         host: &mut Host<'_, '_>,

@@ -10,10 +10,11 @@ use crate::kafka::protocol::{ErrorCode, Origin};
 use crate::observation::GroupState;
 use crate::time::{Instant, Span};
 
-/// How long a new member may wait for its first join to be answered (`NewMemberJoinTimeoutMs`); it cannot send heartbeats yet.
+/// The time a new member may wait for its first JoinGroup response (`NewMemberJoinTimeoutMs`); it cannot send
+/// heartbeats yet.
 pub(super) const NEW_MEMBER_JOIN_TIMEOUT: Span = Span::from_secs(300);
 
-/// The state of a group. Dead is not to be found: a group that its coordinator does not know is dead.
+/// The state of a group. There is no Dead state: a group unknown to its coordinator is dead.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Phase {
     Empty,
@@ -22,11 +23,11 @@ pub(super) enum Phase {
     Stable,
 }
 
-/// `DelayedJoin`, or `InitialDelayedJoin` while `extension` is there.
+/// `DelayedJoin`, or `InitialDelayedJoin` if `extension` is set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct JoinWait {
     pub(super) until: Instant,
-    /// What is left of the rebalance timeout for new members to prolong the wait.
+    /// The remaining rebalance timeout by which new members can extend the wait.
     pub(super) extension: Option<Span>,
 }
 
@@ -42,26 +43,26 @@ pub(super) struct Member {
     pub(super) awaiting_sync: Option<Origin>,
     /// Its first join has not been answered.
     pub(super) is_new: bool,
-    /// It has asked for its share in this generation.
+    /// Whether it has sent SyncGroup in this generation.
     pub(super) synced: bool,
-    /// By when it has to be heard of.
+    /// The time at which its session expires.
     pub(super) deadline: Instant,
 }
 
 impl Member {
-    /// It was heard of.
+    /// Renews the member's session.
     pub(super) fn heard(&mut self, now: Instant) {
         self.deadline = now + self.session_timeout;
     }
 
-    /// `hasSatisfiedHeartbeat`: a member that waits for the coordinator need not speak.
+    /// `hasSatisfiedHeartbeat`: a member that is waiting for the coordinator does not need to send heartbeats.
     pub(super) fn expires(&self) -> Option<Instant> {
         let waits = self.awaiting_join.is_some() || self.awaiting_sync.is_some();
         (self.is_new || !waits).then_some(self.deadline)
     }
 }
 
-/// A committed position, and where its record stands.
+/// A committed offset and the log offset of its record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Stored {
     pub(super) position: Position,
@@ -76,9 +77,9 @@ pub(super) struct GroupMetadata {
     pub(super) strategy: Option<Strategy>,
     pub(super) leader: Option<MemberId>,
     pub(super) members: BTreeMap<MemberId, Member>,
-    /// Ids that were given out and have not come back, and until when they may (KIP-394).
+    /// Member ids issued but not yet used to rejoin, with their deadlines (KIP-394).
     pub(super) pending: BTreeMap<MemberId, Instant>,
-    /// By when members have to ask for their share (KAFKA-12890).
+    /// The deadline for members to send SyncGroup (KAFKA-12890).
     pub(super) sync_until: Option<Instant>,
     /// A member arrived during the initial delay.
     pub(super) new_member_added: bool,
@@ -102,7 +103,7 @@ impl Default for GroupMetadata {
 }
 
 impl GroupMetadata {
-    /// As it was written down; every member has its full session timeout from now.
+    /// Restores a group from its record. Every member gets a full session timeout from now.
     pub(super) fn restored(stored: &StoredGroup, now: Instant) -> Self {
         let strategies: Arc<[Strategy]> = stored.strategy.into_iter().collect();
         let member = |stored: &StoredMember| Member {
@@ -127,7 +128,7 @@ impl GroupMetadata {
         }
     }
 
-    /// What is written of it.
+    /// Returns the metadata to persist.
     pub(super) fn stored(&self, group: Group, assignment: &BTreeMap<MemberId, Arc<[TopicPartition]>>) -> StoredGroup {
         let member = |(id, member): (&MemberId, &Member)| StoredMember {
             member: *id,
@@ -145,7 +146,7 @@ impl GroupMetadata {
         }
     }
 
-    /// The state, for observers.
+    /// Returns the state as reported in observations.
     pub(super) fn state(&self) -> GroupState {
         match self.phase {
             Phase::Empty => GroupState::Empty,
@@ -155,7 +156,7 @@ impl GroupMetadata {
         }
     }
 
-    /// Compares who speaks with who is in (`validateCurrentMember`).
+    /// Validates the sender's member id and generation (`validateCurrentMember`).
     ///
     /// # Errors
     /// `UnknownMemberId`, `IllegalGeneration`.
@@ -169,7 +170,7 @@ impl GroupMetadata {
         Ok(())
     }
 
-    /// Whether some strategy would be known to all members and the new one (`supportsProtocols`).
+    /// Returns whether all members support at least one of `strategies` (`supportsProtocols`).
     pub(super) fn supports(&self, strategies: &[Strategy]) -> bool {
         !strategies.is_empty() && (self.members.is_empty() || strategies.iter().any(|s| self.known_to_all(*s)))
     }
@@ -178,7 +179,7 @@ impl GroupMetadata {
         self.members.values().all(|member| member.strategies.contains(&strategy))
     }
 
-    /// `selectProtocol`: each member votes for the first of its strategies that all know.
+    /// `selectProtocol`: each member votes for the first of its strategies that all members support.
     pub(super) fn elect_strategy(&self) -> Option<Strategy> {
         let votes = self.members.values().filter_map(|m| m.strategies.iter().copied().find(|s| self.known_to_all(*s)));
         let mut counts: BTreeMap<Strategy, u32> = BTreeMap::new();
@@ -187,7 +188,7 @@ impl GroupMetadata {
         counts.into_iter().find(|(_, count)| *count == most).map(|(strategy, _)| strategy)
     }
 
-    /// Whether nobody is waited for.
+    /// Returns whether all members have rejoined and no member id is pending.
     pub(super) fn all_joined(&self) -> bool {
         self.pending.is_empty() && self.members.values().all(|member| member.awaiting_join.is_some())
     }
@@ -197,7 +198,7 @@ impl GroupMetadata {
         self.members.values().map(|member| member.rebalance_timeout).max().unwrap_or(Span::ZERO)
     }
 
-    /// Takes a member out. Another one leads if it did.
+    /// Removes a member, and picks another leader if it was the leader.
     pub(super) fn remove(&mut self, id: MemberId) -> Option<Member> {
         let member = self.members.remove(&id)?;
         if self.leader == Some(id) {
@@ -206,12 +207,12 @@ impl GroupMetadata {
         Some(member)
     }
 
-    /// Members whose share is not asked for yet.
+    /// Returns the members that have not sent SyncGroup yet.
     pub(super) fn unsynced(&self) -> BTreeSet<MemberId> {
         self.members.iter().filter(|(_, member)| !member.synced).map(|(id, _)| *id).collect()
     }
 
-    /// The next moment at which time alone changes something.
+    /// Returns the group's earliest deadline.
     pub(super) fn next_deadline(&self) -> Option<Instant> {
         let join = if let Phase::PreparingRebalance(wait) = self.phase { Some(wait.until) } else { None };
         let sessions = self.members.values().filter_map(Member::expires);

@@ -20,7 +20,7 @@ impl GroupCoordinator {
     fn try_sync(&mut self, host: &mut Host<'_, '_>, origin: Origin, sync: SyncGroup) -> Result<(), ErrorCode> {
         let SyncGroup { membership, assignment } = sync;
         let (name, id) = (&membership.group, membership.member);
-        // A rebalance that was under way is lost with the coordinator that is being replaced: begin it anew.
+        // A rebalance in progress is lost with the previous coordinator, so the member must restart it.
         self.check(name).map_err(|error| match error {
             ErrorCode::CoordinatorLoadInProgress => ErrorCode::RebalanceInProgress,
             error => error,
@@ -55,7 +55,7 @@ impl GroupCoordinator {
         }
     }
 
-    /// The leader's assignment stands in the log, or could not be written.
+    /// Completes the sync phase after the append of the leader's assignment succeeded or failed.
     pub(super) fn assignment_stored(
         &mut self,
         host: &mut Host<'_, '_>,
@@ -100,7 +100,7 @@ impl GroupCoordinator {
 
     pub(super) fn heartbeat(&mut self, host: &mut Host<'_, '_>, membership: &Membership) -> Result<(), ErrorCode> {
         match self.check(&membership.group) {
-            // The member is not to be alarmed: its session begins anew when the load is done.
+            // Report success: the member's session restarts when the load completes.
             Err(ErrorCode::CoordinatorLoadInProgress) => return Ok(()),
             other => other?,
         }
@@ -137,7 +137,7 @@ impl GroupCoordinator {
     pub(super) fn remove_member(&mut self, host: &mut Host<'_, '_>, name: &Group, id: MemberId, reason: RemovalReason) {
         let Some(member) = self.groups.get_mut(name).and_then(|group| group.remove(id)) else { return };
         host.ctx.observe(Observation::MemberRemoved { group: name.clone(), member: id, reason, clock: host.ctx.now });
-        // `maybeInvokeJoinCallback`: whoever it was that still waits is told to begin anew.
+        // `maybeInvokeJoinCallback`: a pending request from the removed member fails, so that it rejoins.
         if let Some(origin) = member.awaiting_join {
             let refused = super::messages::JoinRefused { error: ErrorCode::UnknownMemberId, member: None };
             host.respond(origin, GroupResponse::Join(Err(refused)));

@@ -1,4 +1,5 @@
-//! Two brokers made of replicas, cache and group coordinator alone, with real consumers; the test is the controller.
+//! Tests with two minimal brokers (replica manager, metadata cache, group coordinator) and real consumers. The test
+//! acts as the controller.
 
 use std::hash::Hash;
 use std::sync::Arc;
@@ -150,7 +151,7 @@ struct Cluster {
 }
 
 impl Cluster {
-    /// Broker 0 leads everything in epoch 1; the consumers, processes from 2 on, are members of one group.
+    /// Broker 0 leads every partition in epoch 1. The consumers, processes 2 and up, are members of one group.
     fn new(defects: Defects, options: &[&[(&str, &str)]]) -> Self {
         let config = Arc::new(BrokerConfig::default());
         let address = |id: i32| Address { process: ProcessId(id as u16), port: KAFKA_PORT };
@@ -200,7 +201,7 @@ impl Cluster {
         self.harness.input(to as u16, Input::Message { conn: CLIENT, message });
     }
 
-    /// Tells brokers of a new leader.
+    /// Notifies brokers of a new leader.
     fn elect(&mut self, told: &[i32], ids: &[TopicPartition], leader: i32, leader_epoch: i32) {
         self.partition_epoch += 1;
         let all: Arc<[_]> = BROKERS.iter().map(|id| BrokerId(*id)).collect();
@@ -244,7 +245,7 @@ impl Cluster {
         }
     }
 
-    /// A record for each partition.
+    /// Produces one record to each partition.
     fn produce(&mut self) {
         for id in partitions().iter() {
             self.values += 1;
@@ -267,7 +268,7 @@ impl Cluster {
         self.harness.observed.iter().filter_map(|seen| pick(seen.process, &seen.what)).collect()
     }
 
-    /// The last share of each consumer, in the order of the processes.
+    /// Returns the latest assignment of each consumer, in process order.
     fn shares(&self) -> Vec<Vec<u16>> {
         let mut shares = std::collections::BTreeMap::new();
         for (process, share) in self.seen(|process, what| match what {
@@ -280,7 +281,7 @@ impl Cluster {
         shares.into_values().collect()
     }
 
-    /// Every value polled by a process, in order.
+    /// Returns every value polled by a process, in order.
     fn polled(&self, process: u16) -> Vec<u64> {
         let polls = self.seen(|who, what| match what {
             Observation::Poll { values, .. } if who == ProcessId(process) => Some(Arc::clone(values)),
@@ -289,7 +290,7 @@ impl Cluster {
         polls.iter().flat_map(|values| values.iter().map(|value| value.0)).collect()
     }
 
-    /// The coordinator's answer to a request of the test.
+    /// Sends a request to the coordinator and returns its response.
     fn answer(&mut self, broker: i32, request: GroupRequest) -> Option<GroupResponse> {
         let Node::Broker(desk) = self.harness.process_mut(broker as u16) else { panic!("brokers come first") };
         desk.answers.clear();
@@ -299,7 +300,7 @@ impl Cluster {
         desk.answers.last().cloned()
     }
 
-    /// Joins by hand with a rebalance timeout of ten seconds.
+    /// Sends a JoinGroup directly, with a rebalance timeout of ten seconds.
     fn join(&mut self, member: Option<MemberId>) -> Option<GroupResponse> {
         let subscription = Subscription { topics: [Topic(0)].into(), owned: Arc::default() };
         self.answer(
@@ -335,18 +336,19 @@ fn home() -> TopicPartition {
 }
 
 #[test]
-fn a_group_belongs_to_the_partition_that_java_says() {
+fn a_group_belongs_to_the_partition_given_by_its_java_hash_code() {
     let check = |name: &str, partition: u16| {
         assert_eq!(offsets_partition(&Group(name.into()), 50).partition, partition, "{name}");
     };
-    // `"orders".hashCode()` is -1008770331, that of "polygenelubricants" the least integer, whose absolute value is none.
+    // `"orders".hashCode()` is -1008770331. "polygenelubricants" hashes to `Integer.MIN_VALUE`, which has no absolute
+    // value.
     check("orders", 31);
     check("a", 97 % 50);
     check("polygenelubricants", 0);
 }
 
 #[test]
-fn members_share_and_what_one_leaves_the_others_take_from_where_it_committed() {
+fn a_departed_members_partitions_are_reassigned_and_resume_at_its_committed_offsets() {
     let mut cluster = Cluster::new(Defects::NONE, &[&[], &[]]);
     cluster.run_secs(2);
     cluster.produce();
@@ -405,7 +407,7 @@ fn a_group_survives_the_move_of_its_coordinator() {
         Observation::GroupAssigned { generation, .. } => Some(*generation),
         _ => None,
     });
-    assert_eq!(generations, [1], "members go on in their generation");
+    assert_eq!(generations, [1], "members keep their generation");
     let accepted =
         cluster.seen(|process, what| matches!(what, Observation::CommitAccepted { .. }).then_some(process.0));
     assert!(accepted.first() == Some(&0) && accepted.last() == Some(&1), "{accepted:?}");
@@ -413,11 +415,11 @@ fn a_group_survives_the_move_of_its_coordinator() {
 }
 
 #[test]
-fn a_load_that_ends_after_the_unload_is_dropped_unless_nobody_looks_at_epochs() {
+fn a_load_that_ends_after_the_unload_is_dropped_unless_epochs_are_ignored() {
     let check = |defects: Defects, loaded: &[i32]| {
         let mut cluster = Cluster::new(defects, &[&[]]);
         cluster.run_secs(10);
-        // Broker 1 leads in epoch 2, and in epoch 3 no longer, while it reads.
+        // Broker 1 becomes leader in epoch 2, and loses leadership in epoch 3 while it is loading.
         cluster.elect(&[1], &[home()], 1, 2);
         cluster.elect(&[1], &[home()], 0, 3);
         cluster.run_secs(1);
@@ -432,7 +434,7 @@ fn a_load_that_ends_after_the_unload_is_dropped_unless_nobody_looks_at_epochs() 
 }
 
 #[test]
-fn a_generation_that_is_over_changes_nothing() {
+fn requests_from_another_generation_change_nothing() {
     let mut cluster = Cluster::new(Defects::NONE, &[]);
     cluster.run_secs(1);
     let id = cluster.admitted();
@@ -471,7 +473,7 @@ fn a_generation_that_is_over_changes_nothing() {
 }
 
 #[test]
-fn a_leader_that_never_brings_the_assignment_is_not_waited_for_for_ever() {
+fn a_leader_that_never_sends_the_assignment_is_removed() {
     let mut cluster = Cluster::new(Defects::NONE, &[]);
     cluster.run_secs(1);
     let id = cluster.admitted();
@@ -482,7 +484,7 @@ fn a_leader_that_never_brings_the_assignment_is_not_waited_for_for_ever() {
         cluster.answer(0, GroupRequest::Heartbeat(membership))
     };
     cluster.run_secs(8);
-    assert_eq!(heartbeat(&mut cluster), Some(GroupResponse::Heartbeat(ErrorCode::None)), "its heartbeats are taken");
+    assert_eq!(heartbeat(&mut cluster), Some(GroupResponse::Heartbeat(ErrorCode::None)), "its heartbeats are accepted");
     cluster.run_secs(3);
     assert_eq!(heartbeat(&mut cluster), Some(GroupResponse::Heartbeat(ErrorCode::UnknownMemberId)));
     let removed = cluster.seen(|_, what| match what {

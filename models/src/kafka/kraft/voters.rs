@@ -154,34 +154,34 @@ impl VoterChangeEnd {
     pub fn reason(self) -> &'static str {
         match self {
             Self::Done => "done",
-            Self::OtherUnderWay => "REQUEST_TIMED_OUT, another change is under way",
+            Self::OtherUnderWay => "REQUEST_TIMED_OUT, another change is in progress",
             Self::EpochNotCommitted => "REQUEST_TIMED_OUT, the leader has committed nothing in its epoch yet",
             Self::Unsupported => {
-                "UNSUPPORTED_VERSION, controller.quorum.voters says for good who votes (kraft.version 0)"
+                "UNSUPPORTED_VERSION, controller.quorum.voters defines a static quorum (kraft.version 0)"
             }
-            Self::LastNotCommitted => "REQUEST_TIMED_OUT, the change before this one is not committed yet",
+            Self::LastNotCommitted => "REQUEST_TIMED_OUT, the previous change is not committed yet",
             Self::Duplicate => {
-                "DUPLICATE_VOTER, a controller of that id votes: if it had another disk, remove that one first"
+                "DUPLICATE_VOTER, a voter with that id exists; if its disk was replaced, remove it first"
             }
-            Self::NotFound => "VOTER_NOT_FOUND, it does not vote, or nobody else does",
-            Self::Unreachable => "REQUEST_TIMED_OUT, the new controller does not answer the leader",
+            Self::NotFound => "VOTER_NOT_FOUND, the controller is not a voter, or is the only one",
+            Self::Unreachable => "REQUEST_TIMED_OUT, the new controller does not respond to the leader",
             Self::Lagging => "REQUEST_TIMED_OUT, the new controller has not caught up with this leader",
             Self::NotCommitted => {
-                "REQUEST_TIMED_OUT, too few of those who are to vote have heard of it; it may still take place"
+                "REQUEST_TIMED_OUT, a majority of the new voters lacks the change; it may still take effect"
             }
-            Self::LeaderGone => "NOT_LEADER_OR_FOLLOWER, the leader has given up meanwhile",
+            Self::LeaderGone => "NOT_LEADER_OR_FOLLOWER, the leader stepped down during the change",
             Self::NoLeader => {
-                "TimeoutException, nobody leads the quorum, and without a leader no voter can be added or removed"
+                "TimeoutException, the quorum has no leader, so voters cannot be added or removed"
             }
             Self::NotAllSupport => {
                 "INVALID_UPDATE_VERSION, not all of the voters support it: each has to follow this leader for \
                  controller.quorum.fetch.timeout.ms first"
             }
             Self::Ineffective => {
-                "the answer is yes, and controller.quorum.voters stays in force: the upgrade takes place since 4.1"
+                "the command succeeds but controller.quorum.voters stays in force; the upgrade needs Kafka 4.1"
             }
             Self::UnknownFeature => {
-                "INVALID_UPDATE_VERSION, the controller does not support this feature; 3.9 is the first to"
+                "INVALID_UPDATE_VERSION, the controller does not support this feature (added in Kafka 3.9)"
             }
         }
     }
