@@ -1,4 +1,4 @@
-//! From a scenario to a simulation: hosts, links and processes with their settings.
+//! Builds a simulation from a scenario: hosts, links, and processes with their settings.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -35,16 +35,16 @@ use crate::net::netem::{Loss, Netem, Ppm};
 use crate::net::tcp::TcpConfig;
 use crate::net::topology::{LinkProfile, Site, SiteGraph};
 
-/// Processes of one start-up do not come up in the same instant; the spread of a configuration management run.
+/// Random spread of process start times, as in a configuration management run.
 const START_SPREAD: Span = Span::from_ms(500);
-/// Brokers are started when the ensemble has had time to elect, as their unit files order them.
+/// Start delay of brokers, which gives the ensemble time to elect a leader, as unit file ordering would.
 const BROKERS_AFTER: Span = Span::from_secs(2);
-/// Clients begin when the brokers have registered.
+/// Start delay of clients, by which the brokers have registered.
 const CLIENTS_AFTER: Span = Span::from_secs(6);
-/// Producers and consumers begin when the topics exist, and so do the workers of mirrors.
+/// Time at which the topics exist, so that producers, consumers and MirrorMaker workers begin.
 const TRAFFIC_AFTER: Span = Span::from_secs(10);
 
-/// The simulation of a scenario before its first event.
+/// Returns the simulation of a scenario before its first event.
 pub(crate) fn simulation(scenario: &Scenario, deployment: &Deployment, seed: u64) -> SimulationSpec<Node> {
     let views: Vec<View> = scenario.cluster_ids().map(|cluster| View::new(scenario, deployment, cluster)).collect();
     let restart = match scenario.supervisor {
@@ -83,7 +83,7 @@ pub(crate) fn simulation(scenario: &Scenario, deployment: &Deployment, seed: u64
     }
 }
 
-/// The world seen from one cluster.
+/// The scenario and deployment as seen from one cluster.
 struct View {
     scenario: Scenario,
     deployment: Deployment,
@@ -102,7 +102,8 @@ impl View {
     }
 }
 
-/// When a process starts first: servers, then brokers, then clients, each a little apart. Those that stand by wait to be told.
+/// Returns the first start time of a process: servers, then brokers, then clients, with some jitter. Standby processes
+/// start only when a fault starts them.
 fn start_at(scenario: &Scenario, process: &Process, is_part: bool, seed: u64) -> Instant {
     let is_client = matches!(process.kind, ProcessKind::Producer { .. } | ProcessKind::Consumer { .. });
     let waits = matches!(process.kind, ProcessKind::Mirror { mirror, .. } if scenario.mirrors[mirror].stands_by);
@@ -138,7 +139,7 @@ fn node(scenario: &Scenario, deployment: &Deployment, brokers: &Addresses, proce
         ProcessKind::Producer { ordinal, of, config } => {
             let workload = &scenario.workload;
             let interval = workload.interval(*of);
-            // Producers go round the partitions evenly apart, so that each partition is probed at an even pace.
+            // Stagger the producers' round robins, so that each partition is probed at an even pace.
             let round = interval * u64::from(workload.topics) * u64::from(workload.partitions);
             let lag = round.scaled(u64::from(*ordinal), u64::from(*of));
             Node::Producer(Producer::new(ProducerSpec {
@@ -164,7 +165,7 @@ fn node(scenario: &Scenario, deployment: &Deployment, brokers: &Addresses, proce
             end_offsets_every: scenario.workload.end_offsets_every,
             defects: defects(scenario),
         })),
-        ProcessKind::Mirror { .. } => unreachable!("a mirror's worker is made from both of its clusters"),
+        ProcessKind::Mirror { .. } => unreachable!("a MirrorMaker worker is built from both of its clusters"),
         ProcessKind::Session { config } => Node::Session(SessionClient::new(SessionSpec {
             name: process.name.as_str().into(),
             servers: deployment.zookeeper_connect(&config.servers).into(),
@@ -177,7 +178,7 @@ fn node(scenario: &Scenario, deployment: &Deployment, brokers: &Addresses, proce
     }
 }
 
-/// What tells a cluster's producers from those of others, where records of several meet in one topic.
+/// Returns the id bits that distinguish this cluster's producers when records of several clusters share a topic.
 fn home(scenario: &Scenario) -> u64 {
     let meet = scenario.mirrors.iter().any(Mirror::keeps_names);
     if meet { u64::from(scenario.cluster_id.0) << ValueId::BITS_OF_CLUSTER } else { 0 }
@@ -188,7 +189,8 @@ fn mirror_spec(scenario: &Scenario, views: &[View], mirror: &Mirror) -> MirrorSp
     let connect = &mirror.config.connect;
     let heartbeats = TopicPartition { topic: Topic::HEARTBEATS, partition: 0 };
     let heartbeats = connect.copies_heartbeats().then_some(heartbeats);
-    // Where that direction is mirrored as well, its workers are a group with tasks of its own, which are processes of their own here.
+    // If the opposite direction is mirrored too, its workers form their own group with their own tasks, simulated as
+    // separate processes.
     let is_both_ways = scenario.mirrors.iter().any(|other| (other.from, other.to) == (mirror.to, mirror.from));
     let purpose = if is_both_ways { "mm2-heartbeats" } else { "mm2" };
     let client_version = scenario.client_release_of_mirror(mirror).map(|release| release.to_string());
@@ -209,7 +211,8 @@ fn mirror_spec(scenario: &Scenario, views: &[View], mirror: &Mirror) -> MirrorSp
     }
 }
 
-/// From the start of a client to what it does first. Who stood by finds the topics there.
+/// Returns the delay from a client's start to its first request. Standby clients need none, since the topics already
+/// exist.
 fn until_traffic(workload: &Workload) -> Span {
     if workload.stands_by { Span::ZERO } else { TRAFFIC_AFTER.saturating_sub(CLIENTS_AFTER) }
 }
@@ -250,20 +253,21 @@ fn controller(scenario: &Scenario, deployment: &Deployment, node: BrokerId) -> C
     let config = scenario.cluster.kafka.brokers.first().map(|broker| broker.config.clone()).unwrap_or_default();
     Controller::new(ControllerSpec {
         raft: raft(scenario, deployment, node, &config, |quorum| &quorum.config)
-            .expect("controllers are of KRaft mode"),
+            .expect("controllers exist only in KRaft mode"),
         config: Arc::new(config),
         racks: racks(scenario),
         defects: defects(scenario),
     })
 }
 
-/// As whom a broker reads the metadata log. Beside a controller of the same id it must not pass for that one, which votes.
+/// Returns the replica id for a broker's metadata fetches. On a combined node it must differ from the id of the
+/// controller, which votes.
 fn observer(scenario: &Scenario, broker: BrokerId) -> BrokerId {
     let mut controllers = scenario.cluster.kafka.quorum.iter().flat_map(|quorum| &quorum.controllers);
     if controllers.any(|controller| controller.id == broker) { BrokerId(-1 - broker.0) } else { broker }
 }
 
-/// A node of the metadata quorum, or one that reads its log; none in ZooKeeper mode.
+/// Returns the Raft settings of a voter or observer of the metadata quorum; `None` in ZooKeeper mode.
 fn raft(
     scenario: &Scenario,
     deployment: &Deployment,
@@ -326,8 +330,8 @@ fn sites(scenario: &Scenario) -> SiteGraph {
     graph
 }
 
-/// A link without faults. Delay, even jitter, independent loss and rate are the engine's plain link, which keeps streams in
-/// order; all else makes it a netem as a whole, for which netem's words mean what they mean in a fault.
+/// Returns the profile of a healthy link. Delay, uniform jitter, independent loss and rate use the engine's plain link,
+/// which keeps streams in order. Any other option makes the whole link a netem, with the same semantics as in a fault.
 fn link(wire: &scenarios::netem::Netem) -> LinkProfile {
     let wire = netem(wire);
     let loss = match wire.loss {
@@ -335,7 +339,7 @@ fn link(wire: &scenarios::netem::Netem) -> LinkProfile {
         Loss::Random(chance) if chance.correlation == Ppm::NEVER => Some(chance.probability),
         Loss::Random(_) | Loss::GilbertElliott { .. } | Loss::FourState { .. } => None,
     };
-    // Whatever netem learns later is not plain.
+    // Any netem option that is added later counts as not plain.
     let rest = Netem { delay: Span::ZERO, jitter: Span::ZERO, loss: Loss::None, rate: 0, ..wire };
     match loss {
         Some(loss) if rest == Netem::default() => {
@@ -345,7 +349,7 @@ fn link(wire: &scenarios::netem::Netem) -> LinkProfile {
     }
 }
 
-/// Between two hosts of a site. Nothing is shared there, so that a rate is that of each host's interface.
+/// Returns the profile of links within a site. They share no bandwidth, so a rate applies to each host's interface.
 fn inside(wire: &scenarios::netem::Netem) -> LinkProfile {
     let plain = link(wire);
     if plain.rate == 0 { plain } else { LinkProfile { netem: Some(netem(wire)), ..LinkProfile::default() } }

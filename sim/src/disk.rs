@@ -1,4 +1,4 @@
-//! The disk of a host: one queue of requests, a page cache that a power loss empties, and faults.
+//! A host's disk: one request queue, a page cache that is lost on power loss, and faults.
 
 use std::collections::VecDeque;
 
@@ -9,18 +9,18 @@ use models::time::{Instant, Span};
 
 use crate::net::netem::Ppm;
 
-/// How fast and how large a disk is.
+/// Speed and size of a disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct DiskProfile {
-    /// Bytes that fit.
+    /// Capacity in bytes.
     pub capacity: u64,
-    /// Bytes of a block: even the smallest file takes one.
+    /// Block size in bytes. Even the smallest file takes one block.
     pub block: u64,
-    /// The least time of an fsync.
+    /// Minimum duration of an fsync.
     pub fsync: Span,
-    /// Up to this much more, uniformly.
+    /// Maximum extra duration of an fsync, uniformly distributed.
     pub fsync_jitter: Span,
-    /// The least time of a read.
+    /// Minimum duration of a read.
     pub read: Span,
     /// Bytes per second, for dirty pages and for reads.
     pub bandwidth: u64,
@@ -40,43 +40,43 @@ impl Default for DiskProfile {
     }
 }
 
-/// What is wrong with a disk. Several may be wrong at once.
+/// A disk fault. Several can be active at once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum DiskFault {
     /// Requests take longer.
     Slow {
-        /// A read by so much.
+        /// Extra latency of a read.
         read: Span,
-        /// An fsync by so much.
+        /// Extra latency of an fsync.
         sync: Span,
     },
-    /// Requests take at least as long as these bounds say; 0 is no bound.
+    /// Throughput is limited; 0 means unlimited.
     Limited {
-        /// Bytes a second that are read.
+        /// Read bandwidth in bytes per second.
         read: u64,
-        /// Bytes a second that an fsync writes.
+        /// Write bandwidth of fsync in bytes per second.
         write: u64,
-        /// Requests a second.
+        /// Requests per second.
         iops: u32,
     },
-    /// No request ends until the fault is cleared.
+    /// No request completes until the fault is cleared.
     Stall,
     /// Operations fail.
     Fails(Failing),
 }
 
-/// How operations of a disk fail.
+/// The disk operations that fail, and their error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Failing {
-    /// With which error.
+    /// The error returned.
     pub error: DiskError,
-    /// Whether reads do.
+    /// Whether reads fail.
     pub read: bool,
-    /// Whether writes into the page cache do, all of them.
+    /// Whether all writes to the page cache fail.
     pub write: bool,
-    /// Whether fsyncs do.
+    /// Whether fsyncs fail.
     pub sync: bool,
-    /// How many of the reads and fsyncs.
+    /// Share of the reads and fsyncs that fail.
     pub share: Ppm,
 }
 
@@ -96,7 +96,7 @@ pub(crate) enum Op {
     Sync,
 }
 
-/// What a process asked for.
+/// An operation requested by a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Work {
     Fsync,
@@ -109,15 +109,15 @@ impl Work {
     }
 }
 
-/// A request on its way.
+/// A request in progress.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Request {
     pub(crate) process: ProcessId,
     pub(crate) incarnation: u32,
     pub(crate) token: DiskToken,
-    /// How long a sound disk is busy with it.
+    /// Service time on a healthy disk.
     pub(crate) takes: Span,
-    /// What it reads or writes.
+    /// Bytes read or written.
     pub(crate) bytes: u64,
     pub(crate) op: Op,
 }
@@ -125,16 +125,16 @@ pub(crate) struct Request {
 /// The disk of a host.
 #[derive(Clone, Debug)]
 pub(crate) struct Disk {
-    /// What processes see of it.
+    /// The state visible to processes.
     pub(crate) state: DiskState,
     profile: DiskProfile,
     faults: Vec<DiskFault>,
     busy_until: Instant,
-    /// When the last request ends: a slow disk answers later than it is done.
+    /// Completion time of the last request. On a slow disk this is later than `busy_until`.
     last_end: Instant,
-    /// What is under way, in the order in which it ends.
+    /// Requests in progress, in order of completion.
     waiting: VecDeque<Request>,
-    /// How often that has been put in another order: ends that were foretold before are void.
+    /// Generation of the queue. Completions that were scheduled in an earlier generation are ignored.
     round: u32,
     parked: Vec<Request>,
     random: Random,
@@ -142,7 +142,7 @@ pub(crate) struct Disk {
 
 impl Disk {
     pub(crate) fn new(profile: DiskProfile, seed: u64, stream: u64) -> Self {
-        assert!(profile.bandwidth > 0, "a disk without bandwidth never ends a request");
+        assert!(profile.bandwidth > 0, "a disk without bandwidth never completes a request");
         Self {
             state: DiskState { capacity: profile.capacity, block: profile.block, ..DiskState::default() },
             profile,
@@ -156,12 +156,12 @@ impl Disk {
         }
     }
 
-    /// Draws from the stream of another seed from now on.
+    /// Reseeds the random stream.
     pub(crate) fn rekey(&mut self, seed: u64, stream: u64) {
         self.random = Random::new(seed, Purpose::Disk, stream);
     }
 
-    /// How long `work` keeps a sound disk busy, and with how many bytes. An fsync takes the dirty pages with it.
+    /// Returns the service time of `work` on a healthy disk, and its size in bytes. An fsync flushes the dirty pages.
     pub(crate) fn measure(&mut self, work: Work) -> (Span, u64) {
         let (base, jitter, bytes) = match work {
             Work::Fsync => (self.profile.fsync, self.profile.fsync_jitter, std::mem::take(&mut self.state.dirty)),
@@ -171,7 +171,7 @@ impl Disk {
         (base + jitter + Span::from_secs(1).scaled(bytes, self.profile.bandwidth), bytes)
     }
 
-    /// The least time that the bounds in force leave a request.
+    /// Returns the minimum duration of a request under the active throughput limits.
     fn least(&self, op: Op, bytes: u64) -> Span {
         let second = Span::from_secs(1);
         let least = |fault: &DiskFault| {
@@ -184,9 +184,10 @@ impl Disk {
         self.faults.iter().map(least).max().unwrap_or(Span::ZERO)
     }
 
-    /// Puts a request at the end of the queue and says when it will end, and in which round that is foretold. What a slow disk adds delays the end, as dm-delay does, and
-    /// keeps nobody else waiting for the disk: else a minute of a slow disk under load would be followed by hours of it.
-    /// Requests end in their order.
+    /// Queues a request and returns its completion time and the queue's generation. Requests complete in order.
+    ///
+    /// A slow disk's extra latency delays the completion without occupying the disk, as with dm-delay. Otherwise a
+    /// minute of slowness under load would leave a backlog of hours.
     pub(crate) fn enqueue(&mut self, now: Instant, request: Request) -> (Instant, u32) {
         let Request { takes, bytes, op, .. } = request;
         self.waiting.push_back(request);
@@ -201,12 +202,14 @@ impl Disk {
         (self.last_end, self.round)
     }
 
-    /// The request that ends next, if its end still is what was foretold in `round`.
+    /// Removes the next request to complete, unless the completion was scheduled in an earlier generation than the
+    /// current one.
     pub(crate) fn next_done(&mut self, round: u32) -> Option<Request> {
         if round == self.round { self.waiting.pop_front() } else { None }
     }
 
-    /// The result of a request that ends now; nothing if the disk stalls, then the request waits inside.
+    /// Returns the result of a request that completes now. If the disk is stalled, parks the request and returns
+    /// `None`.
     pub(crate) fn complete(&mut self, request: Request) -> Option<Result<(), DiskError>> {
         if self.faults.contains(&DiskFault::Stall) {
             self.parked.push(request);
@@ -228,8 +231,10 @@ impl Disk {
         self.state.failing = self.failing();
     }
 
-    /// Takes one fault away; returns the requests that had been waiting for it, to be queued again. Without a bound all that waits
-    /// goes on at the disk's own pace, as with cgroup's `io.max`: else what was read in one bad moment took minutes.
+    /// Clears one fault and returns the requests that must be queued again.
+    ///
+    /// When a limit is lifted, waiting requests continue at the disk's own speed, as with cgroup's `io.max`. Otherwise
+    /// a read issued during a brief limit could take minutes.
     pub(crate) fn clear_fault(&mut self, now: Instant, fault: DiskFault) -> Vec<Request> {
         if let Some(index) = self.faults.iter().position(|f| *f == fault) {
             self.faults.remove(index);
@@ -245,14 +250,14 @@ impl Disk {
         again
     }
 
-    /// Takes back all that is under way.
+    /// Cancels and returns all requests in progress.
     fn forget(&mut self, now: Instant) -> VecDeque<Request> {
         self.round += 1;
         (self.busy_until, self.last_end) = (now, now);
         std::mem::take(&mut self.waiting)
     }
 
-    /// The host lost power: what waits is gone, and so is the page cache.
+    /// Handles a power loss, which drops the waiting requests and the page cache.
     pub(crate) fn power_off(&mut self, now: Instant) {
         self.parked.clear();
         self.forget(now);
@@ -264,14 +269,14 @@ impl Disk {
             DiskFault::Fails(failing) if failing.write => Some(failing.error),
             _ => None,
         });
-        // Who meets both learns of the worse one.
+        // If several errors apply, EIO takes precedence.
         failing.max_by_key(|error| *error == DiskError::Io)
     }
 }
 
 #[cfg(test)]
 impl Disk {
-    /// When `work` will end that is asked for at `now`.
+    /// Returns the completion time of `work` requested at `now`.
     fn ask(&mut self, now: Instant, work: Work) -> Instant {
         let (takes, bytes) = self.measure(work);
         self.enqueue(now, Request { takes, bytes, ..request(work.op()) }).0
@@ -312,7 +317,7 @@ fn a_slow_disk_under_load_is_fast_again_soon_after() {
 }
 
 #[test]
-fn bounds_of_a_disk_apply_to_each_direction_and_to_requests() {
+fn limits_apply_to_reads_writes_and_request_rate() {
     let profile = DiskProfile { fsync_jitter: Span::ZERO, ..DiskProfile::default() };
     let mut disk = Disk::new(profile, 1, 0);
     disk.set_fault(DiskFault::Limited { read: 1_000_000, write: 0, iops: 0 });
@@ -330,7 +335,7 @@ fn bounds_of_a_disk_apply_to_each_direction_and_to_requests() {
 }
 
 #[test]
-fn what_a_bound_keeps_waiting_goes_on_once_it_is_lifted() {
+fn throttled_requests_speed_up_when_the_limit_is_lifted() {
     let profile = DiskProfile { fsync_jitter: Span::ZERO, ..DiskProfile::default() };
     let mut disk = Disk::new(profile, 1, 0);
     let bound = DiskFault::Limited { read: 20_000, write: 0, iops: 0 };
@@ -343,7 +348,7 @@ fn what_a_bound_keeps_waiting_goes_on_once_it_is_lifted() {
     let ends: Vec<(Instant, u32)> = again.into_iter().map(|request| disk.enqueue(lifted, request)).collect();
     let after = ends.iter().map(|(at, _)| at.since(lifted).as_ns()).collect::<Vec<_>>();
     assert_eq!(after, [2_100_000, 3_100_000], "100 us and 1 MB at 500 MB/s, then the fsync");
-    assert!(disk.next_done(0).is_none(), "what was foretold before is void");
+    assert!(disk.next_done(0).is_none(), "completions of the old generation are ignored");
     let order = [(); 2].map(|()| disk.next_done(ends[0].1).map(|request| request.op));
     assert_eq!(order, [Some(Op::Read), Some(Op::Sync)]);
 }

@@ -1,4 +1,5 @@
-//! `sim` under the project's name. It stands beside this program and does the work; linking it twice would double every build.
+//! The `faultline` binary, which executes the `sim` binary next to it. Linking the program twice would double every
+//! build.
 
 use std::io::Write;
 use std::process::{Command, ExitCode};
@@ -8,18 +9,21 @@ fn main() -> ExitCode {
         std::env::current_exe().map(|path| path.with_file_name(format!("sim{}", std::env::consts::EXE_SUFFIX)));
     let started = beside.and_then(|sim| start(Command::new(sim).args(std::env::args_os().skip(1))));
     started.unwrap_or_else(|error| {
-        // Where even standard error is closed there is nobody to tell.
-        let _ = writeln!(std::io::stderr(), "faultline: `sim`, which is installed with it, cannot be started: {error}");
+        // Ignore errors in writing to standard error.
+        let _ = writeln!(
+            std::io::stderr(),
+            "faultline: cannot start `sim`, which must be installed in the same directory: {error}"
+        );
         ExitCode::from(3)
     })
 }
 
-/// Becomes that program: signals and the terminal are its own.
+/// Replaces this process with the command, which takes over its signals and terminal.
 #[cfg(unix)]
 fn start(command: &mut Command) -> std::io::Result<ExitCode> {
     use std::os::unix::process::CommandExt;
 
-    // What it tells to type next begins with the name that it was called by.
+    // Keep `argv[0]`, so that suggested commands use the name that the user typed.
     Err(command.arg0(std::env::args_os().next().unwrap_or_else(|| "faultline".into())).exec())
 }
 

@@ -1,4 +1,4 @@
-//! Panics of a run as values: a defect of a model is a finding, not the end of a campaign.
+//! Catches a run's panics as values, so that a bug in a model becomes a finding instead of ending the campaign.
 
 use std::cell::RefCell;
 use std::panic::{self, AssertUnwindSafe};
@@ -7,7 +7,7 @@ use std::sync::Once;
 use models::time::Instant;
 use replay::record::{BrokenLaw, Checkpoint, Outcome};
 
-/// What stands in place of a law's name where a run panicked.
+/// Used in place of an invariant id when a run panicked.
 pub const PANIC: &str = "PANIC";
 
 /// A panic that was caught.
@@ -20,7 +20,7 @@ pub struct Panicked {
 }
 
 impl Panicked {
-    /// How a run ended that panicked after `last`. The same whenever the run is repeated.
+    /// Returns the outcome of a run that panicked after the checkpoint `last`. It is the same on every repetition.
     pub fn outcome(&self, last: Option<Checkpoint>) -> Outcome {
         let last = last.unwrap_or(Checkpoint { at: Instant::ZERO, events: 0, fingerprint: 0 });
         let violation = BrokenLaw { law: PANIC.to_owned(), at: last.at, what: self.to_string() };
@@ -46,7 +46,7 @@ thread_local! {
 pub fn guard<T>(task: impl FnOnce() -> T) -> Result<T, Panicked> {
     install();
     let before = CAUGHT.with_borrow_mut(|caught| std::mem::replace(&mut caught.0, true));
-    // What the task was about to change is dropped with it, or is a list of checkpoints, to which it only adds.
+    // Unwind safety: the state that the task modifies is either dropped with it or an append-only list of checkpoints.
     let result = panic::catch_unwind(AssertUnwindSafe(task));
     let caught = CAUGHT.with_borrow_mut(|caught| {
         caught.0 = before;
@@ -57,7 +57,7 @@ pub fn guard<T>(task: impl FnOnce() -> T) -> Result<T, Panicked> {
     })
 }
 
-/// A panic hook that keeps what it is told on guarded threads, and is as it was on others.
+/// Installs a panic hook that records panics on guarded threads and calls the previous hook on others.
 fn install() {
     static ONCE: Once = Once::new();
     ONCE.call_once(|| {

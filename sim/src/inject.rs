@@ -1,5 +1,7 @@
-//! Faults onto the engine: when each begins and ends, and what has to be undone. [`scope`] says whom a fault hits, [`strike`]
-//! does what it does, [`words`] translates, [`roles`] knows who fills a role at the moment.
+//! Applies a fault schedule to the simulation and undoes each fault when it ends.
+//!
+//! [`scope`] resolves a fault's targets, [`roles`] tracks the current holder of each role, [`strike`] applies the
+//! fault, and [`words`] converts scenario types to engine types.
 
 mod names;
 mod quorum;
@@ -26,39 +28,39 @@ use self::strike::{add_rules, remove_rules};
 pub(crate) use self::words::netem;
 use replay::story::scope;
 
-/// How often a process that is restarted is looked at, whether it has ended.
+/// Interval at which a restarting process is polled for its exit.
 const LOOK: Span = Span::from_ms(100);
 
-/// A clock has to go on, in parts per billion.
+/// Lowest total clock drift, in parts per billion. A clock must keep advancing.
 const SLOWEST: i32 = -999_000_000;
 
-/// Something that the schedule does at a moment.
+/// A scheduled action of the injector.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Step {
-    /// A process that was told to end is killed if it still runs; before the fault that told it so ends.
+    /// The grace period after SIGTERM is over: kill the process if it still runs. Ordered before the end of that fault.
     GraceOver(usize, ProcessId),
-    /// Ends come before beginnings of the same moment, so that back-to-back faults do not overlap.
+    /// Ordered before `Begin` at the same time, so that back-to-back faults do not overlap.
     End(usize),
     Begin(usize),
-    /// Faults that come and go: they strike, and let go.
+    /// An intermittent fault switches on.
     On(usize),
     Off(usize),
-    /// Whether a process that is restarted has ended.
+    /// Polls whether a restarting process has exited.
     Look(usize, ProcessId),
     StartAgain(usize),
-    /// A client that stood by begins.
+    /// A standby client starts.
     FirstStart(ProcessId),
-    /// The resolver of a client learns that its cluster's name leads to that of another one.
+    /// A client's resolver learns that its cluster's DNS name now points to another cluster.
     LearnsName(ProcessId, ProcessId),
-    /// Whether a client whose name leads elsewhere is to start there.
+    /// Polls whether a redirected client should start in the other cluster.
     LooksUpName(ProcessId),
-    /// Whether mirrors have copied all that clients wrote who are moved by plan.
+    /// Polls whether mirrors have copied everything written by the clients that are failing back.
     LooksForCopies(usize),
-    /// What has become of a change of the metadata quorum's voters.
+    /// Polls the progress of a change of the metadata quorum's voters.
     LooksAtQuorum(usize),
 }
 
-/// What undoes a fault.
+/// An action that undoes a fault.
 #[derive(Clone, Debug)]
 enum Undo {
     Rules(Vec<RuleId>),
@@ -75,15 +77,15 @@ enum Undo {
     Drift(HostId, i32),
     Name(HostId, HostId, Answer),
     Ensemble(Ensemble, Vec<ProcessId>),
-    /// Clients whose names led elsewhere, and how long caches take.
+    /// Redirected clients to point back, and the range of DNS cache delays.
     Names(Vec<names::Moves>, (Span, Span)),
 }
 
-/// A fault that comes and goes.
+/// An intermittent fault.
 #[derive(Clone, Debug)]
 struct Cycle {
     what: Striking,
-    /// How long it strikes, and how long it lets go.
+    /// Duration of the active period; `off` is that of the pause.
     on: Span,
     off: Span,
 }
@@ -95,30 +97,30 @@ enum Striking {
     Jump(Vec<HostId>, i64),
 }
 
-/// Carries a schedule out.
+/// Executes a fault schedule.
 #[derive(Clone, Debug)]
 pub(crate) struct Injector {
     faults: Vec<Timed>,
     start: Instant,
-    /// Future steps by time; within a moment by [`Step`]'s order.
+    /// Future steps by time; simultaneous ones in [`Step`]'s order.
     steps: BTreeMap<(Instant, Step), ()>,
     undo: BTreeMap<usize, Vec<Undo>>,
     cycles: BTreeMap<usize, Cycle>,
-    /// How many faults hold a process down, paused or without power; it is released with the last of them.
+    /// Number of faults that keep a target down, paused or powered off. It is released when the last one ends.
     holds: BTreeMap<Hold, u32>,
-    /// Clients whose name leads to another cluster, with who stands for the same application there.
+    /// Clients whose DNS name points to another cluster, each with its counterpart there.
     away: BTreeMap<ProcessId, ProcessId>,
-    /// How long an input keeps a process busy: what all faults take together.
+    /// Processing time of one input for each process, summed over the active faults.
     busy: BTreeMap<ProcessId, Span>,
-    /// Disks that faults have filled: the least room that one of them leaves is what there is.
+    /// Disk capacity under disk-full faults. The smallest capacity applies.
     room: BTreeMap<HostId, Piled<u64>>,
-    /// Clocks that faults make drift, in parts per billion: drifts add up.
+    /// Clock drift under faults, in parts per billion. Drifts add up.
     drift: BTreeMap<HostId, Piled<i32>>,
-    /// Operators who change the voters of the metadata quorum.
+    /// Pending changes of the metadata quorum's voters.
     asking: BTreeMap<usize, quorum::Asking>,
 }
 
-/// A value of a host, and what the faults that are in force make of it.
+/// A host's base value, with the contributions of the active faults.
 #[derive(Clone, Debug)]
 struct Piled<T> {
     without: T,
@@ -153,7 +155,7 @@ enum Hold {
 }
 
 impl Injector {
-    /// A schedule whose times count from `start`, the end of the warm-up.
+    /// Creates an injector for a schedule whose times count from `start`, the end of the warm-up.
     pub(crate) fn new(schedule: &Schedule, start: Instant) -> Self {
         let mut steps = BTreeMap::new();
         for (index, fault) in schedule.faults.iter().enumerate() {
@@ -177,7 +179,7 @@ impl Injector {
         }
     }
 
-    /// When the schedule next does something.
+    /// Returns the time of the next step.
     pub(crate) fn next(&self) -> Option<Instant> {
         self.steps.first_key_value().map(|((at, _), ())| *at)
     }
@@ -187,7 +189,7 @@ impl Injector {
         self.start + self.faults.iter().map(Timed::last_event).max().unwrap_or(Span::ZERO)
     }
 
-    /// Does what is due by now.
+    /// Executes the steps that are due.
     pub(crate) fn act(&mut self, sim: &mut Simulation<Node>, clusters: &Members) {
         while let Some((&(at, step), ())) = self.steps.first_key_value()
             && at <= sim.now()
@@ -249,7 +251,7 @@ impl Injector {
         match undo {
             Undo::Rules(rules) => remove_rules(sim, rules),
             Undo::Start(process) => {
-                // One whose name leads elsewhere is looked at by itself.
+                // A redirected client is started by its own polling step.
                 if self.release(Hold::Down(process)) && !self.away.contains_key(&process) {
                     sim.start(process);
                 }
@@ -295,7 +297,7 @@ impl Injector {
         }
     }
 
-    /// A fault that comes and goes strikes or lets go, and its next step is set.
+    /// Switches an intermittent fault on or off, and schedules its next step.
     fn cycle(&mut self, index: usize, on: bool, sim: &mut Simulation<Node>) {
         let Some(Cycle { what, on: strikes_for, off: sound_for }) = self.cycles.get(&index).cloned() else { return };
         let (rest, next) = if on {
@@ -315,11 +317,11 @@ impl Injector {
             }
             (sound_for, Step::On(index))
         };
-        // A cycle of no length would never let time pass.
+        // A cycle of zero length would stop time from advancing.
         self.steps.insert((sim.now() + rest.max(Span::from_ms(1)), next), ());
     }
 
-    /// A process that is restarted has ended, or is looked at again.
+    /// Schedules the start of a restarting process if it has exited, and otherwise the next poll.
     fn look(&mut self, index: usize, process: ProcessId, sim: &Simulation<Node>) {
         let Fault::Restart { delay, .. } = self.faults[index].fault else { return };
         if !self.undo.contains_key(&index) {
@@ -331,7 +333,7 @@ impl Injector {
     }
 
     fn start_again(&mut self, index: usize, sim: &mut Simulation<Node>) {
-        // Its new life has nothing to do with the grace of the old one.
+        // The old incarnation's grace period must not kill the new one.
         self.steps.retain(|(_, step), ()| !matches!(step, Step::GraceOver(of, _) if *of == index));
         for undo in self.undo.get_mut(&index).map(std::mem::take).unwrap_or_default() {
             self.undo(undo, sim);
@@ -356,7 +358,7 @@ impl Injector {
         *self.holds.entry(hold).or_default() += 1;
     }
 
-    /// Whether nothing else holds it any more.
+    /// Releases one hold, and returns whether it was the last.
     fn release(&mut self, hold: Hold) -> bool {
         let Some(count) = self.holds.get_mut(&hold) else { return false };
         *count -= 1;

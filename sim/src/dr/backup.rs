@@ -1,5 +1,5 @@
-//! Backup and restore. The object store is a calculation over the simulated cluster: what was uploaded in time comes back, at the pace of
-//! the restore.
+//! Backup and restore. The object store is calculated rather than simulated: records that were uploaded in time are
+//! restored at a fixed rate.
 
 use models::time::Span;
 
@@ -8,7 +8,7 @@ use super::disaster::{Disaster, Operator};
 use super::figures::Figures;
 use super::witness::Witness;
 
-/// Bytes a second from the object store into a new cluster.
+/// Restore rate from the object store into a new cluster, in bytes per second.
 const RESTORES_PER_SECOND: u64 = 100_000_000;
 
 /// Returns the results for one cluster with backups. `alive` holds those of the simulated cluster, which apply unless the
@@ -26,7 +26,7 @@ pub(super) fn figures(
     if !restores {
         return alive;
     }
-    // The service is older than the run: what was not uploaded counts by its load.
+    // The service is older than the run, so records that were not uploaded are estimated from its load.
     let missing = Operator::draw(seed, 2, (Span::ZERO, operator.backup_every));
     let gone = u64::from(service.scenario.workload.records_per_second) * missing.as_ms() / 1_000;
     let kept = course.strikes - missing.min(course.strikes - models::time::Instant::ZERO);

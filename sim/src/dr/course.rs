@@ -1,4 +1,4 @@
-//! What happens to a service with a seed: the disaster, what an operator does then, and the way back.
+//! Schedules one disaster for a seed: the disaster itself, the operator's response, and the failback.
 
 use std::collections::BTreeMap;
 
@@ -16,75 +16,76 @@ use scenarios::topology::SiteId;
 use super::disaster::{Disaster, Operator};
 use super::strategy::Strategy;
 
-/// When it begins at the earliest, after the start-up: a mirror has translated the positions of groups by then, and a while ago.
+/// Earliest start of a disaster after the warm-up. By then MirrorMaker has translated the groups' offsets, some time
+/// ago.
 const BEGINS: Span = Span::from_secs(180);
-/// How much later it may begin. Mirrors store and translate positions every minute, and producers write at even times: a disaster that
-/// always came at the same moment would always find them at the same one.
+/// Range of the random extra delay. MirrorMaker commits and translates offsets every minute, and producers write at
+/// regular times, so a fixed start would always hit the same phase.
 const WITHIN: Span = Span::from_secs(60);
-/// How long a run goes on when the last thing has been done: longer than a client waits for an answer.
+/// Time that a run continues after the last action. It exceeds the clients' request timeouts.
 const SETTLES: Span = Span::from_secs(90);
-/// How long the narrow line lasts before the site behind it is lost.
+/// Duration of the bandwidth limit before the site behind it is lost.
 const NARROW_FOR: Span = Span::from_secs(600);
-/// What is left of the line then, as a share of what the service sends.
+/// Bandwidth of the limited link, as a percentage of the service's traffic.
 const NARROW_PERCENT: u64 = 60;
-/// Packets that wait before a narrow line: a fifth of a second of them.
+/// The limited link's queue holds one second of packets divided by this.
 const QUEUE_PER_SECOND: u64 = 5;
-/// Bytes of a full packet.
+/// Size of a full packet in bytes.
 const PACKET: u64 = 1_500;
-/// From the return of a site until somebody trusts it: its brokers are in sync again, and positions have been translated twice.
+/// Time from a site's return until failback. By then its brokers are in sync, and offsets have been translated twice.
 const TRUSTED_AFTER: Span = Span::from_secs(180);
-/// From the return of a site, or of the line to it, until mirrors are started that put two clusters together.
+/// Time from the return of a site or its link until the mirrors that reconcile two clusters start.
 const MIRRORS_AFTER: Span = Span::from_secs(30);
-/// What mirrors may need for an hour of records.
+/// Time allowed for mirrors to copy an hour of records.
 const COPIES: Span = Span::from_secs(120);
-/// A day: no run reaches the end of its fault phase.
+/// One day, so that no run reaches the end of its fault phase.
 const FOR_LONG: Span = Span::from_secs(86_400);
 
-/// A scenario as a strategy uses it, before anything happens.
+/// A scenario adapted to a strategy, before any disaster.
 #[derive(Clone, Debug)]
 pub(super) struct Service {
-    /// Without faults, and with the mirrors that the way back needs.
+    /// The scenario without faults, and with the mirrors needed for failback.
     pub(super) scenario: Scenario,
     deployment: Deployment,
     pub(super) strategy: Strategy,
-    /// The cluster that is written to; of several the first.
+    /// The primary cluster: the first that producers write to.
     pub(super) used: ClusterId,
-    /// The site that is hit.
+    /// The site that the disaster hits.
     pub(super) site: SiteId,
 }
 
-/// What comes over a service.
+/// The schedule of one disaster, with its key times.
 #[derive(Clone, Debug)]
 pub(super) struct Course {
     pub(super) disaster: Disaster,
     pub(super) schedule: Schedule,
-    /// When clients are hit.
+    /// Time at which clients are hit.
     pub(super) strikes: Instant,
     pub(super) way_back: Option<WayHome>,
     pub(super) ends: Instant,
 }
 
-/// How everything comes to stand as before.
+/// Key times of the failback.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct WayHome {
-    /// The site is back, or the line to it is whole.
+    /// Time at which the site or its link is restored.
     pub(super) returns: Instant,
-    /// Mirrors begin to copy what was written meanwhile.
+    /// Time at which mirrors start copying the records written meanwhile.
     pub(super) copies: Instant,
-    /// Clients are moved home by plan, if they have been elsewhere.
+    /// Time of the planned move of clients back to the primary, if they had failed over.
     pub(super) moves: Option<Instant>,
 }
 
-/// The moments of a run, since the end of its start-up.
+/// Key times of a run, counted from the end of the warm-up.
 struct Moments {
     begins: Span,
     strikes: Span,
-    /// An operator fails over.
+    /// Time at which the operator fails over.
     acts: Option<Span>,
 }
 
 impl Service {
-    /// The service that a scenario is under a strategy.
+    /// Adapts a scenario to a strategy.
     pub(super) fn new(scenario: &Scenario, strategy: Strategy) -> Result<Self, String> {
         strategy.fits(scenario).map_err(|needs| format!("{} needs {needs}", strategy.word()))?;
         let mut scenario =
@@ -101,7 +102,7 @@ impl Service {
         Ok(Self { deployment: scenario.deployment(), scenario, strategy, used, site })
     }
 
-    /// Up to when runs with a seed are alike, whatever comes.
+    /// Returns the time up to which runs with this seed are identical for all disasters.
     pub(super) fn calm_until(&self, seed: u64) -> Instant {
         self.at(begins(seed))
     }
@@ -110,7 +111,7 @@ impl Service {
         Instant::ZERO + self.scenario.phases.warm_up + moment
     }
 
-    /// What happens, and when, in a run with this seed.
+    /// Returns the schedule of `disaster` for this seed.
     pub(super) fn course(&self, disaster: Disaster, operator: &Operator, seed: u64) -> Course {
         let begins = begins(seed);
         let strikes = if disaster == Disaster::NarrowThenDestroyed { begins + NARROW_FOR } else { begins };
@@ -118,7 +119,7 @@ impl Service {
         let moments = Moments { begins, strikes, acts: fails_over.then(|| strikes + operator.reacts_after(seed)) };
         let (mut faults, returns) = self.disaster(disaster, &moments, operator, seed);
         let way_back = returns.and_then(|returns| self.way_home(returns, &moments, operator, &mut faults));
-        // What lasts for good is not waited for.
+        // Do not wait for permanent faults to end.
         let last = faults.iter().map(Planned::end).filter(|end| *end < FOR_LONG).max().unwrap_or(strikes);
         let ends = match way_back {
             Some(WayHome { moves: Some(_), .. }) => last + operator.names.1 + COPIES,
@@ -128,7 +129,8 @@ impl Service {
         Course { disaster, schedule: Schedule::new(faults), strikes: self.at(strikes), way_back, ends: self.at(ends) }
     }
 
-    /// The disaster itself, and when it is over for those who want to go home; `None` if nobody does.
+    /// Returns the faults of the disaster, and the time from which failback is possible; `None` if there is no
+    /// failback.
     fn disaster(
         &self,
         disaster: Disaster,
@@ -175,7 +177,7 @@ impl Service {
         }
     }
 
-    /// What an operator does so that everything stands as before, once the site is back. Adds his steps to the faults.
+    /// Adds the operator's failover and failback steps to `faults`, and returns the times of the failback.
     fn way_home(
         &self,
         returns: Span,
@@ -201,7 +203,7 @@ impl Service {
         let step = |at, cluster, fault| Planned { cluster, ..Planned::new(at, Span::ZERO, fault) };
         let acts = moments.acts?;
         let moves = returns + TRUSTED_AFTER;
-        // Whoever starts at the old site from then on finds the new one.
+        // From then on, clients that start at the old site connect to the new one.
         faults.push(step(acts, standby, Fault::Redirect { first: Span::ZERO, last: Span::ZERO }));
         faults.push(step(acts, standby, Fault::FailOver { first, last }));
         faults.push(step(moves, self.used, Fault::FailBack { first, last }));
@@ -220,7 +222,7 @@ impl Service {
         Some(way(copies, Some(moves)))
     }
 
-    /// The clusters whose brokers are all gone with their disks.
+    /// Returns the clusters that lose all their brokers and disks.
     pub(super) fn destroyed_by(&self, disaster: Disaster) -> impl Iterator<Item = ClusterId> {
         let takes_disks = matches!(disaster, Disaster::SiteDestroyed | Disaster::NarrowThenDestroyed);
         let is_here = |host: models::id::HostId| self.scenario.topology.hosts[usize::from(host.0)].site == self.site;
@@ -240,17 +242,18 @@ fn lose_disk(process: models::id::ProcessId) -> Fault {
     Fault::LoseDisk { process: ProcessSelector::Process(process) }
 }
 
-/// A mirror that copies what is written to the standby cluster home, unless there is one. It runs at home.
+/// Adds a mirror from the standby cluster back to the primary, unless one exists. It runs at the primary.
 fn add_way_home(scenario: &mut Scenario) {
     let Some(there) = scenario.mirrors.first().cloned() else { return };
     let is_back = |mirror: &Mirror| (mirror.from, mirror.to) == (there.to, there.from);
     if !scenario.mirrors.iter().any(is_back) {
-        // Two that keep names would copy each other's copies: the one back begins when the other one has ended.
+        // Two mirrors that keep topic names would copy in a loop, so the reverse one starts only after the other has
+        // stopped.
         scenario.mirrors.push(mirror(scenario, (there.to, there.from), &there, there.keeps_names()));
     }
 }
 
-/// Mirrors between all clusters, which somebody starts when they have to be put together.
+/// Adds standby mirrors between all clusters, which the operator starts to reconcile them.
 fn add_reconciliation(scenario: &mut Scenario) {
     let ids: Vec<ClusterId> = scenario.cluster_ids().collect();
     let pairs = ids.iter().flat_map(|from| ids.iter().map(move |to| (*from, *to))).filter(|(from, to)| from != to);
@@ -265,7 +268,7 @@ fn add_reconciliation(scenario: &mut Scenario) {
     scenario.mirrors = pairs.map(|pair| mirror(scenario, pair, &like, true)).collect();
 }
 
-/// A mirror with one worker, beside its target.
+/// Returns a mirror with one worker, located at its target.
 fn mirror(scenario: &Scenario, (from, to): (ClusterId, ClusterId), like: &Mirror, stands_by: bool) -> Mirror {
     let target = scenario.seen_from(to).workload;
     let mut config = like.config.clone();
@@ -273,7 +276,7 @@ fn mirror(scenario: &Scenario, (from, to): (ClusterId, ClusterId), like: &Mirror
     Mirror { from, to, workers: vec![target.admin], config, lag: LagBound::default(), stands_by }
 }
 
-/// The cluster that is written to and does not stand by; of several the first.
+/// Returns the primary cluster: the first that is written to and is not a standby.
 fn used(scenario: &Scenario) -> ClusterId {
     let is_used = |id: &ClusterId| {
         let workload = scenario.seen_from(*id).workload;
@@ -282,12 +285,12 @@ fn used(scenario: &Scenario) -> ClusterId {
     scenario.cluster_ids().find(is_used).unwrap_or(scenario.cluster_id)
 }
 
-/// The scenario with that cluster only.
+/// Returns the scenario reduced to one cluster.
 fn alone(scenario: &Scenario, cluster: ClusterId) -> Result<Scenario, String> {
     let clusters = scenario.cluster_ids().filter(|id| *id != cluster).collect();
     scenario
         .without(&Removal { clusters, ..Removal::default() })
-        .ok_or_else(|| "the cluster cannot stand alone".to_owned())
+        .ok_or_else(|| "the cluster cannot be run without the others".to_owned())
 }
 
 fn site_of_brokers(scenario: &Scenario) -> Option<SiteId> {
@@ -295,11 +298,11 @@ fn site_of_brokers(scenario: &Scenario) -> Option<SiteId> {
     for broker in &scenario.cluster.kafka.brokers {
         *count.entry(scenario.topology.hosts[usize::from(broker.host.0)].site).or_default() += 1;
     }
-    // Of several with as many the first.
+    // On a tie, take the first site.
     count.into_iter().rev().max_by_key(|(_, brokers)| *brokers).map(|(site, _)| site)
 }
 
-/// A line that carries less than the records of the cluster.
+/// Returns a link whose bandwidth is below the cluster's write traffic.
 fn narrow(scenario: &Scenario) -> Netem {
     let workload = &scenario.workload;
     let bits = u64::from(workload.records_per_second) * u64::from(workload.record_size) * 8;

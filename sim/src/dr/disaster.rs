@@ -1,25 +1,25 @@
-//! What may come over a service, and how long people and the systems around Kafka take then.
+//! The disasters, and the response times of operators and of the systems around Kafka.
 
 use models::random::{Purpose, Random};
 use models::time::Span;
 
-/// A disaster. The site that is hit is the one with most of the brokers that are written to.
+/// A disaster. It hits the site with most of the primary cluster's brokers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Disaster {
-    /// The site is cut off from all others for so long.
+    /// The site is partitioned from all others for this long.
     Cut(Span),
-    /// The site is gone, and will come back with its disks.
+    /// The site goes down and later returns with its disks.
     SiteLost,
-    /// The site is gone with its disks.
+    /// The site and its disks are destroyed.
     SiteDestroyed,
-    /// The line to the site is too narrow for ten minutes; then the site is gone with its disks.
+    /// The link to the site is bandwidth-limited for ten minutes; then the site and its disks are destroyed.
     NarrowThenDestroyed,
-    /// Somebody empties the topics of a cluster by mistake.
+    /// An operator empties a cluster's topics by mistake.
     Emptied,
 }
 
 impl Disaster {
-    /// All of them, in the order of the table.
+    /// All disasters, in table order.
     pub const ALL: [Self; 7] = [
         Self::Cut(Span::from_secs(60)),
         Self::Cut(Span::from_secs(600)),
@@ -30,7 +30,7 @@ impl Disaster {
         Self::Emptied,
     ];
 
-    /// The word for it.
+    /// Returns the name used on the command line.
     pub fn word(self) -> String {
         match self {
             Self::Cut(length) => format!("cut-{}", scenarios::units::show_span(length)),
@@ -41,31 +41,32 @@ impl Disaster {
         }
     }
 
-    /// Whether the site does not come back while anybody waits for it.
+    /// Returns whether the site stays down for too long to wait for it.
     pub(super) fn takes_the_site(self) -> bool {
         matches!(self, Self::SiteLost | Self::SiteDestroyed | Self::NarrowThenDestroyed)
     }
 }
 
-/// How long everything takes that people and systems around Kafka do: the least and the greatest, drawn evenly for each seed.
+/// Response times of operators and of the systems around Kafka. Each is a range, sampled uniformly for each seed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Operator {
-    /// Until somebody is alarmed.
+    /// Time until an alert reaches an operator.
     pub detect: (Span, Span),
-    /// Until it is decided to fail over.
+    /// Time to decide on a failover.
     pub decide: (Span, Span),
-    /// Until clients have the new address and have started.
+    /// Time until clients have resolved the new address and started.
     pub names: (Span, Span),
-    /// Until a new cluster stands, where records have to be restored.
+    /// Time to provision a new cluster for a restore.
     pub provision: (Span, Span),
-    /// From one upload to the object store to the next.
+    /// Interval between uploads to the object store.
     pub backup_every: Span,
-    /// From the fail-over, or from the disaster where there is none, until the site that was lost is back.
+    /// Time from the failover (without one, from the disaster) until the lost site returns.
     pub returns: (Span, Span),
 }
 
 impl Default for Operator {
-    /// A monitor that asks twice, somebody on call, records of a name server with a minute to live, a cluster as code.
+    /// Assumes an alert after two failed probes, an on-call engineer, a DNS TTL of one minute, and infrastructure as
+    /// code.
     fn default() -> Self {
         let range = |low, high| (Span::from_secs(low), Span::from_secs(high));
         Self {
@@ -80,12 +81,12 @@ impl Default for Operator {
 }
 
 impl Operator {
-    /// How long one of the steps takes with this seed; `step` numbers it.
+    /// Samples the duration of a step for this seed. `step` selects the random stream.
     pub(super) fn draw(seed: u64, step: u64, (low, high): (Span, Span)) -> Span {
         if low >= high { low } else { Random::new(seed, Purpose::Operator, step).span(low, high) }
     }
 
-    /// From a disaster until an operator acts.
+    /// Returns the time from a disaster until the operator acts.
     pub(super) fn reacts_after(&self, seed: u64) -> Span {
         Self::draw(seed, 0, self.detect) + Self::draw(seed, 1, self.decide)
     }

@@ -1,26 +1,26 @@
-//! How a service is made to outlast a disaster.
+//! Disaster recovery strategies.
 
 use models::id::ClusterId;
 use scenarios::{Scenario, library};
 
-/// A strategy.
+/// A disaster recovery strategy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Strategy {
-    /// A cluster that is used, and one that it is mirrored into. An operator fails over.
+    /// A primary cluster that is mirrored to a standby. An operator fails over.
     ActivePassive,
     /// Applications write every record to two clusters.
     DualWrite,
-    /// One cluster over the sites.
+    /// One cluster stretched across the sites.
     Stretch,
-    /// One cluster, and copies of its records in an object store.
+    /// One cluster, with backups of its records in an object store.
     Backup,
 }
 
 impl Strategy {
-    /// All of them, in the order of the table.
+    /// All strategies, in table order.
     pub const ALL: [Self; 4] = [Self::Stretch, Self::DualWrite, Self::ActivePassive, Self::Backup];
 
-    /// The word for it.
+    /// Returns the name used on the command line.
     pub fn word(self) -> &'static str {
         match self {
             Self::ActivePassive => "active-passive",
@@ -30,7 +30,7 @@ impl Strategy {
         }
     }
 
-    /// What tables of strategies say of it: recovery time and recovery point.
+    /// Returns the commonly quoted RTO and RPO.
     pub fn adjectives(self) -> (&'static str, &'static str) {
         match self {
             Self::ActivePassive => ("minutes to hours", "~0 to minutes"),
@@ -40,7 +40,7 @@ impl Strategy {
         }
     }
 
-    /// The built-in scenario that shows it. A backup is that of the active cluster of a pair.
+    /// Returns the name of the built-in scenario. The backup strategy uses the primary of the active-passive pair.
     pub fn built_in(self) -> &'static str {
         match self {
             Self::ActivePassive | Self::Backup => "dr-active-passive",
@@ -49,10 +49,10 @@ impl Strategy {
         }
     }
 
-    /// Whether a scenario is one for this strategy.
+    /// Checks that a scenario supports this strategy.
     ///
     /// # Errors
-    /// What it would need.
+    /// Describes what the scenario lacks.
     pub fn fits(self, scenario: &Scenario) -> Result<(), &'static str> {
         let stands_by = scenario.mirrors.iter().any(|mirror| scenario.seen_from(mirror.to).workload.stands_by);
         let writes = |id| scenario.seen_from(id).workload.records_per_second > 0;
@@ -70,9 +70,10 @@ impl Strategy {
         }
     }
 
-    /// A scenario as this strategy uses it. Whose clusters are mirrored one way has clients that wait beside the copies until somebody fails
-    /// over, also where the scenario has them at work from the beginning, as files about MirrorMaker say nothing of clients. The names are of
-    /// the clusters whose clients wait now.
+    /// Adapts a scenario to this strategy, and returns it with the names of the clusters whose clients were changed.
+    ///
+    /// For active-passive, the clients of a mirror's target stand by until the failover, even if the scenario starts
+    /// them at once: MirrorMaker's configuration says nothing about clients.
     pub fn adapted(self, scenario: &Scenario) -> (Scenario, Vec<String>) {
         let sources: Vec<ClusterId> = scenario.mirrors.iter().map(|mirror| mirror.from).collect();
         let is_copy = |id| !sources.contains(&id) && scenario.mirrors.iter().any(|mirror| mirror.to == id);
@@ -86,7 +87,7 @@ impl Strategy {
         (adapted, waiting)
     }
 
-    /// How many copies of a record it keeps.
+    /// Returns the number of copies kept of each record.
     pub(super) fn copies(self, scenario: &Scenario) -> u64 {
         let replicas = |id| u64::from(scenario.seen_from(id).workload.replication_factor);
         let mirrored = scenario.mirrors.iter().map(|mirror| u64::from(mirror.config.connect.replication_factor));
@@ -94,10 +95,10 @@ impl Strategy {
         written.chain(mirrored).sum::<u64>() + u64::from(self == Self::Backup)
     }
 
-    /// The built-in scenario, read.
+    /// Loads the built-in scenario.
     ///
     /// # Panics
-    /// Never: a test reads them all.
+    /// Never: a test loads them all.
     pub fn scenario(self) -> Scenario {
         let entry = library::find(self.built_in()).expect("the library has the strategies' scenarios");
         entry.scenario().expect("every scenario of the library is valid")
@@ -105,7 +106,7 @@ impl Strategy {
 }
 
 #[test]
-fn clients_beside_the_copy_wait_for_the_fail_over() {
+fn clients_of_the_mirror_target_wait_for_the_failover() {
     let mirrored = Scenario::library("mirror-wan-cut").expect("it is in the library");
     let (adapted, waiting) = Strategy::ActivePassive.adapted(&mirrored);
     assert_eq!(waiting, ["standby"]);

@@ -19,14 +19,15 @@ use super::recovery::Outages;
 use super::strategy::Strategy;
 use crate::kernel::Observer;
 
-/// Which record: whose producers wrote it, and which of theirs. What applications write to several clusters is one record.
+/// A record's identity: its origin cluster and value id. A record that applications write to several clusters counts
+/// once.
 type Record = (ClusterId, ValueId);
 
 #[derive(Clone, Copy, Debug)]
 enum Part {
     Producer,
     Consumer,
-    /// Reads this cluster.
+    /// A MirrorMaker worker that reads this cluster.
     Mirror(ClusterId),
     Other,
 }
@@ -35,64 +36,67 @@ enum Part {
 struct Member {
     cluster: ClusterId,
     part: Part,
-    /// Which application it is an instance of: a consumer group is one, wherever it reads, and so are the n-th consumers of clusters of which one is used.
+    /// Index of the application that this process belongs to. A consumer group is one application in any cluster, and
+    /// so are the n-th consumers of an active-passive pair.
     application: usize,
-    /// Whether it is at the site that is hit.
+    /// Whether it is in the site that the disaster hits.
     is_hit: bool,
 }
 
-/// Who read a record before the site was back, a bit for each kind of reader; see [`Witness::reader`].
+/// Bit set of the kinds of reader that read a record before the site returned; see [`Witness::reader`].
 type Readers = u8;
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Fate {
     acknowledged: Option<Instant>,
-    /// When a mirror had it acknowledged at its target.
+    /// Time at which the target cluster acknowledged its mirrored copy.
     copied: Option<Instant>,
-    /// Some consumer got it.
+    /// Whether any consumer received it.
     read: bool,
     readers: Readers,
-    /// In which clusters it came to stand before the site was back, and since; a bit for each.
+    /// Bit set of the clusters that it reached before the site returned; `since` holds those that it reached
+    /// afterwards.
     before: u8,
     since: u8,
 }
 
-/// What is remembered of a run.
+/// Tracks the records of a run across clusters.
 #[derive(Clone, Debug)]
 pub(super) struct Witness {
     strikes: Instant,
-    /// When the site is back, and when clients are moved home; never where nobody thinks of that.
+    /// Time at which the site returns; `moves` is the time at which clients move back. `Instant::MAX` without a
+    /// failback.
     returns: Instant,
     moves: Instant,
     used: ClusterId,
-    /// Of all clusters, and of those whose brokers are gone with their disks, a bit for each.
+    /// Bit set of all clusters. `destroyed` and `emptied` hold those that lose their disks or their topics.
     clusters: u8,
     destroyed: u8,
     emptied: u8,
-    /// Records of all clusters are of one origin: each is written to several.
+    /// Whether each record is written to several clusters, and so counts as having one origin.
     is_written_twice: bool,
-    /// Copies have the names of what they are copies of, and records tell whose they are.
+    /// Whether mirrored topics keep their names, so that a record's origin comes from its value id.
     keeps_names: bool,
     members: Vec<Member>,
     records: BTreeMap<Record, Fate>,
-    /// What each application got, and how much of it again: after the disaster, and once it was moved home.
+    /// The records that each application received. `again` counts duplicates after the disaster and after the failback.
     got: BTreeSet<(usize, Record)>,
     again: [u64; 2],
     /// First start of each producer.
     started: BTreeMap<ProcessId, Instant>,
-    /// When the youngest record was acknowledged that each cluster has of a partition.
+    /// Acknowledgement time of the newest record that each cluster has in each partition.
     youngest: BTreeMap<(ClusterId, TopicPartition), Instant>,
-    /// What mirrors brought on the way back.
+    /// Duplicates that mirrors copied during failback.
     duplicates: u64,
     reordered: u64,
-    /// When the last record came that one cluster had written while the other was away.
+    /// Arrival time of the last record that one cluster had accepted while the other was unreachable.
     filled: Option<Instant>,
     /// Time between two sends of one producer to one partition.
     pause: Span,
 }
 
 impl Witness {
-    /// Nothing has happened yet, and nobody knows what will.
+    /// Creates a tracker before any disaster has been chosen.
     pub(super) fn new(service: &Service) -> Self {
         let scenario = &service.scenario;
         let mut applications: Vec<(Option<Group>, u32)> = Vec::new();
@@ -144,7 +148,7 @@ impl Witness {
         }
     }
 
-    /// The same witness from now on, to whom this will happen.
+    /// Returns a copy of the tracker for the given disaster.
     pub(super) fn facing(&self, course: &Course, service: &Service) -> Self {
         Self {
             strikes: course.strikes,
@@ -156,31 +160,32 @@ impl Witness {
         }
     }
 
-    /// The origin of a record that was found in a topic of a cluster.
+    /// Returns the identity of a record found in a topic of a cluster.
     fn record(&self, cluster: ClusterId, topic: Topic, value: ValueId) -> Record {
         let origin = if self.keeps_names { value.home() } else { topic.source().unwrap_or(cluster) };
         (if self.is_written_twice { ClusterId(0) } else { origin }, value)
     }
 
-    /// The kind of a reader: whether it read before the disaster, at the site that is hit, from the cluster that is used.
+    /// Returns the bit for a kind of reader, determined by whether it read before the disaster, in the affected site,
+    /// and from the primary cluster.
     fn reader(&self, member: &Member, at: Instant) -> Readers {
         let kind =
             u8::from(at < self.strikes) << 2 | u8::from(member.is_hit) << 1 | u8::from(member.cluster == self.used);
         if at < self.returns { 1 << kind } else { 0 }
     }
 
-    /// Whether a record was read where it still stands, by somebody who is not gone.
+    /// Returns whether a surviving reader read the record from a cluster that still has it.
     fn stands(&self, fate: &Fate, course: &Course) -> bool {
         let counts = |kind: &u8| {
             let is_gone = course.disaster.takes_the_site() && kind & 2 != 0;
-            // What was read before somebody emptied the topics is there no more.
+            // Records read before the topics were emptied no longer exist.
             let is_emptied = self.emptied != 0 && kind & 4 != 0 && kind & 1 != 0;
             !is_gone && !is_emptied
         };
         (0..8).filter(counts).any(|kind| fate.readers & 1 << kind != 0)
     }
 
-    /// When records were acknowledged before the disaster, for who keeps copies elsewhere.
+    /// Returns the acknowledgement times of records from before the disaster, for the backup strategy.
     pub(super) fn acknowledged(&self) -> impl Iterator<Item = Instant> {
         let times = self.records.values().filter_map(|fate| fate.acknowledged);
         times.filter(|at| *at < self.strikes)
@@ -215,7 +220,7 @@ impl Witness {
     }
 
     fn way_back(&self, way: WayHome, outages: &Outages) -> WayBack {
-        // What was written last is still on its way when the run ends.
+        // Ignore the latest records, which are still in flight when the run ends.
         let settled = way.moves.unwrap_or(way.copies);
         let is_left = |fate: &&Fate| self.is_apart(self.kept(fate) | fate.since);
         let old = self.records.values().filter(|fate| fate.acknowledged.is_some_and(|at| at < settled));
@@ -229,18 +234,18 @@ impl Witness {
         }
     }
 
-    /// In which clusters a record still stands of those that it had come to before the site was back.
+    /// Returns the clusters that received a record before the site returned and still have it.
     fn kept(&self, fate: &Fate) -> u8 {
         let is_old = fate.acknowledged.is_some_and(|at| at < self.strikes);
         fate.before & !self.destroyed & !if is_old { self.emptied } else { 0 }
     }
 
-    /// Whether something is in some of the clusters, and not in all.
+    /// Returns whether a bit set contains some of the clusters but not all.
     fn is_apart(&self, has: u8) -> bool {
         has != 0 && has != self.clusters
     }
 
-    /// What was acknowledged at a moment and not copied by then.
+    /// Returns the number and maximum age of the records that were acknowledged but not yet mirrored at `now`.
     fn behind(&self, now: Instant) -> Option<(u64, Span)> {
         if self.is_written_twice || !self.members.iter().any(|member| matches!(member.part, Part::Mirror(_))) {
             return None;
@@ -251,7 +256,7 @@ impl Witness {
         Some((count, now - oldest))
     }
 
-    /// A record came to a cluster: from a producer, or through a mirror.
+    /// Notes that a record reached a cluster, from a producer or through a mirror.
     fn arrived(
         &mut self,
         (cluster, partition): (ClusterId, TopicPartition),
@@ -283,7 +288,7 @@ impl Witness {
     }
 }
 
-/// The bit that stands for a cluster; those beyond the eighth have none, and are not compared.
+/// Returns the bit for a cluster. Clusters beyond the eighth have none and are not compared.
 fn bit(ClusterId(cluster): ClusterId) -> u8 {
     1u8.checked_shl(cluster.into()).unwrap_or(0)
 }
@@ -301,7 +306,7 @@ impl Observer for Witness {
             (Observation::Up, Part::Producer) => {
                 self.started.entry(seen.process).or_insert(seen.at);
             }
-            // Workers keep notes of their own in other topics.
+            // Skip the workers' internal topics.
             (Observation::SendOk { partition, value, .. }, Part::Mirror(from))
                 if partition.topic.source() == Some(from) || self.keeps_names && partition.topic.0 < Topic::MOST =>
             {

@@ -1,8 +1,8 @@
-//! Workflow commands of GitHub: a line of output that shows up at a change.
+//! Formats failures as GitHub Actions annotations.
 
 use super::findings::Group;
 
-/// A line for each group of failures.
+/// Returns one annotation line for each failure group.
 pub fn github(groups: &[Group], repeat: impl Fn(u64) -> String) -> String {
     let line = |group: &Group| {
         let title = format!("{} (seed {})", group.law, group.smallest);
@@ -13,18 +13,18 @@ pub fn github(groups: &[Group], repeat: impl Fn(u64) -> String) -> String {
     groups.iter().map(line).collect()
 }
 
-/// As `@actions/core` escapes what follows the last `::`.
+/// Escapes a message as `@actions/core` does.
 fn data(text: &str) -> String {
     text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A")
 }
 
-/// As `@actions/core` escapes values of properties.
+/// Escapes a property value as `@actions/core` does.
 fn property(text: &str) -> String {
     data(text).replace(':', "%3A").replace(',', "%2C")
 }
 
 #[test]
-fn what_would_end_a_command_is_escaped() {
+fn command_delimiters_are_escaped() {
     let group = Group {
         law: "J-LOST-WRITE".to_owned(),
         signature: String::new(),

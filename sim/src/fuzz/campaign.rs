@@ -1,7 +1,7 @@
 //! Runs the cases of a campaign on several threads.
 //!
-//! A thread takes a whole world, starts it up, and forks it for each of its seeds. What comes of a case depends on its seed
-//! alone; only the order in which results arrive depends on the threads.
+//! Each thread takes one generated configuration (a "world"), warms it up, and forks it for each of its seeds. A case's
+//! result depends only on its seed; the threads affect only the order in which results arrive.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -15,18 +15,18 @@ use scenarios::swarm::Swarm;
 use super::case::{self, CaseResult, Runner};
 use super::spec::Spec;
 
-/// How often somebody who waits for results is told that there are none yet.
+/// Interval between ticks while no result arrives.
 const TICK: Duration = Duration::from_millis(200);
 
-/// What a campaign tells whoever looks on.
+/// A progress event of a campaign.
 pub enum News {
-    /// A case is finished; a failure comes with its record.
+    /// A case has finished. A failure comes with its recording.
     Finished(CaseResult, Option<Box<Record>>),
     /// Time has passed.
     Tick,
 }
 
-/// The seeds that are still to be run, world by world.
+/// The remaining seeds, grouped by configuration.
 struct Work<'a> {
     spec: &'a Spec,
     is_done: &'a (dyn Fn(u64) -> bool + Sync),
@@ -35,7 +35,7 @@ struct Work<'a> {
 }
 
 impl Work<'_> {
-    /// The next world with something to do, and what; `None` when all is done.
+    /// Returns the next configuration that has seeds left, with those seeds; `None` when all are done.
     fn next(&self) -> Option<(u64, Vec<u64>)> {
         while !self.stop.load(Ordering::Relaxed) {
             let world = self.next_world.fetch_add(1, Ordering::Relaxed);
@@ -55,11 +55,11 @@ impl Work<'_> {
     }
 }
 
-/// Runs every seed of `spec` that is not done, until `stop` is set; then cases under way are still finished. `on_news` is
-/// called on this thread; an error of it stops the campaign.
+/// Runs every unfinished seed of `spec` until `stop` is set. Cases in progress are completed. `on_news` is called on
+/// the calling thread.
 ///
 /// # Errors
-/// That of `on_news`.
+/// An error from `on_news` stops the campaign and is returned.
 pub fn run<R: Runner, E>(
     spec: &Spec,
     swarm: &Swarm,
@@ -104,7 +104,7 @@ fn run_worlds<R: Runner>(swarm: &Swarm, runner: &R, work: &Work<'_>, sender: &Se
             let case = swarm.case_in(scenario.clone(), seed);
             let result = case::run(runner, &started, seed, &case, &mut |_: &Observed| {});
             if sender.send(result).is_err() {
-                // Nobody listens any more: writing a result has failed.
+                // The receiver is gone because a result could not be written.
                 return;
             }
         }

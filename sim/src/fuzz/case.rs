@@ -1,4 +1,4 @@
-//! One case: from a world that has started up to a result.
+//! Runs one case, from a warmed-up configuration to its result.
 
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -16,20 +16,20 @@ use crate::report::answer::Metrics;
 use crate::report::limits::Limits;
 use crate::run::{Finished, Run};
 
-/// What came of a case; a line of `results.jsonl`.
+/// Result of a case; one line of `results.jsonl`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CaseResult {
-    /// The case's number: the seed, as long as schedules are drawn from seeds.
+    /// The case's number, which is its seed in a random search.
     pub seed: u64,
     /// The fingerprint of all events.
     pub fingerprint: u64,
-    /// Inputs that processes were given.
+    /// Number of inputs delivered to processes.
     pub inputs: u64,
-    /// Virtual nanoseconds.
+    /// Duration in virtual nanoseconds.
     pub virtual_ns: u64,
-    /// States of interest that it reached.
+    /// Coverage: the states of interest that it reached.
     pub reached: Vec<String>,
-    /// What it broke first.
+    /// The first failure, if any.
     pub failure: Option<Failure>,
     /// Its impact on clients, if the campaign measured that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -47,33 +47,33 @@ impl CaseResult {
     }
 }
 
-/// What a case broke.
+/// The failure of a case.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Failure {
-    /// The law, the expectation, or [`crate::guard::PANIC`].
+    /// The violated invariant or expectation, or [`crate::guard::PANIC`].
     pub law: String,
-    /// When, in virtual nanoseconds.
+    /// Time of the failure, in virtual nanoseconds.
     pub at_ns: u64,
-    /// What was wrong.
+    /// Description of the failure.
     pub what: String,
-    /// The same without what differs from seed to seed.
+    /// The description without the details that vary between seeds.
     pub signature: String,
-    /// How many faults the schedule has.
+    /// Number of faults in the schedule.
     pub faults: usize,
     /// The replay file within the output directory.
     pub replay: Option<String>,
 }
 
-/// Runs cases. What a campaign runs is [`Forks`]; tests plant others.
+/// Runs cases. Campaigns use [`Forks`]; tests substitute other runners.
 pub trait Runner: Sync {
-    /// A world that has started up.
+    /// A configuration that has been warmed up.
     type World;
 
-    /// Starts a world up, and shows every observation to `watcher`.
+    /// Warms up a configuration, passing every observation to `watcher`.
     fn start_up(&self, scenario: &Arc<Scenario>, seed: u64, watcher: &mut impl Observer) -> Self::World;
 
-    /// Runs a case in its world, shows every observation after the start-up to `watcher`, and all checkpoints from the
-    /// beginning to `on_checkpoint`.
+    /// Runs a case from its warmed-up configuration. Passes the observations after the warm-up to `watcher`, and all
+    /// checkpoints from the start of the run to `on_checkpoint`.
     fn run(
         &self,
         world: &Self::World,
@@ -94,11 +94,11 @@ pub trait Runner: Sync {
     }
 }
 
-/// Starts each world up once and forks it for each of its seeds.
+/// Warms up each configuration once and forks it for each of its seeds.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Forks;
 
-/// A world at the end of its start-up; `None` if it never got there.
+/// A run at the end of its warm-up; `None` if the warm-up failed.
 #[derive(Debug)]
 pub struct StartedUp(Option<(Run, Vec<Checkpoint>)>);
 
@@ -115,7 +115,7 @@ impl Runner for Forks {
             });
             run
         });
-        // What panics or breaks a law before any fault is found again by each of the seeds, from the start.
+        // After a panic or violation in the warm-up, each seed runs from the start and reproduces it.
         let started = started.ok().filter(|run| !run.is_over() && !run.is_broken());
         StartedUp(started.map(|run| (run, checkpoints)))
     }
@@ -130,13 +130,13 @@ impl Runner for Forks {
         let Some((run, checkpoints)) = &world.0 else {
             return Run::new(case.scenario.clone(), case.seeds, &case.schedule).finish(watcher, on_checkpoint);
         };
-        // They were taken before anybody could have had enough.
+        // The warm-up has already run, so a request to stop is ignored.
         let _ = checkpoints.iter().try_for_each(|checkpoint| on_checkpoint(*checkpoint));
         run.fork(case.seeds.faults, &case.schedule).finish(watcher, on_checkpoint)
     }
 }
 
-/// Runs case `number`. A failure comes with its record.
+/// Runs case `number`. A failure comes with its recording.
 pub fn run<R: Runner>(
     runner: &R,
     world: &R::World,
@@ -189,7 +189,7 @@ pub fn run<R: Runner>(
     (result, record)
 }
 
-/// A subject whose panics are outcomes: what a campaign recorded of a panic can be verified as any other record.
+/// A subject that turns panics into outcomes, so that a recorded panic can be verified like any other recording.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Guarded<S>(pub S);
 

@@ -1,4 +1,4 @@
-//! Failures that are probably one: the same law, and the same words about it.
+//! Groups failures that probably share a cause: the same invariant and the same signature.
 
 use std::collections::BTreeMap;
 
@@ -9,25 +9,25 @@ use super::case::CaseResult;
 /// Failures of one kind.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Group {
-    /// The law.
+    /// The violated invariant.
     pub law: String,
     /// The signature.
     pub signature: String,
-    /// How many seeds failed so.
+    /// Number of seeds in the group.
     pub seeds: u64,
-    /// The smallest of them.
+    /// The smallest seed, which the remaining fields describe.
     pub smallest: u64,
-    /// What was wrong with that one.
+    /// Description of the failure.
     pub what: String,
-    /// When, in virtual nanoseconds.
+    /// Time of the failure, in virtual nanoseconds.
     pub at_ns: u64,
-    /// How many faults it had.
+    /// Number of faults in the schedule.
     pub faults: usize,
     /// Its replay file.
     pub replay: Option<String>,
 }
 
-/// Groups the failures among `results`, which come by ascending seed. The largest groups come first.
+/// Groups the failures among `results`, which must be in ascending seed order. The largest groups come first.
 pub fn group<'a>(results: impl IntoIterator<Item = &'a CaseResult>) -> Vec<Group> {
     let mut groups: BTreeMap<(&str, &str), Group> = BTreeMap::new();
     for result in results {

@@ -1,7 +1,7 @@
-//! Schedules to first failure: how many a search needs until something breaks.
+//! Measures how many schedules a search needs to reach its first failure.
 //!
-//! A hunt ends at a moment that does not depend on threads: a random search looks at its results block by block, a guided one
-//! generation by generation. The number that counts is that of the first failing schedule.
+//! A search stops at a point that does not depend on threads: a random search evaluates its results block by block, a
+//! guided one generation by generation. The result is the number of the first failing schedule.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -19,43 +19,44 @@ use super::spec::{Spec, Strategy};
 use crate::guard::PANIC;
 use crate::run::Simulator;
 
-/// Schedules between two looks: enough worlds for every thread to have some.
+/// Schedules per block: enough configurations to occupy every thread.
 const BLOCK: u64 = 8 * SEEDS_PER_WORLD;
 
-/// How long a hunt goes on.
+/// Limits on the length of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// Schedules after which it is given up. Rounded up to whole worlds.
+    /// Number of schedules after which the search gives up. Rounded up to whole configurations.
     pub within: u64,
-    /// Schedules to run in any case, so that the share of failing ones is known with some certainty.
+    /// Minimum number of schedules, to narrow the confidence interval of the failure rate.
     pub at_least: u64,
 }
 
-/// What a hunt came to.
+/// Result of a search.
 #[derive(Debug, Default)]
 pub struct Hunt {
-    /// Schedules run.
+    /// Number of schedules run.
     pub schedules: u64,
-    /// How many of them failed because of what is hunted.
+    /// Number that failed because of the target bug.
     pub failures: u64,
-    /// How many failed and break the same law without it: another rule of their time did that, or a defect of Faultline.
+    /// Number that violate the same invariant without the target bug, because of another known bug or a bug in
+    /// Faultline.
     pub unrelated: u64,
-    /// Runs that ended in a panic: defects of Faultline, not what is hunted.
+    /// Number of runs that panicked. These are bugs in Faultline.
     pub panics: u64,
     /// The first failing schedule.
     pub first: Option<Catch>,
-    /// Somebody stopped it: schedules before the first failing one may not have been run.
+    /// Whether the search was interrupted, in which case schedules before the first failure may not have run.
     pub is_interrupted: bool,
 }
 
 /// The first failure.
 #[derive(Debug)]
 pub struct Catch {
-    /// How many schedules it took, itself included; at most so many if the hunt was interrupted.
+    /// Number of schedules up to and including this one; an upper bound if the search was interrupted.
     pub schedules: u64,
-    /// What it broke.
+    /// The result of the failing case.
     pub result: CaseResult,
-    /// Its record.
+    /// Its recording.
     pub record: Box<Record>,
 }
 
@@ -85,14 +86,14 @@ impl Hunt {
     }
 }
 
-/// What is hunted.
+/// The target of a search.
 pub trait Quarry {
-    /// Whether the run failed because of it.
+    /// Returns whether the target caused the run's failure.
     fn did(&self, failed: &Record) -> bool;
 }
 
-/// One defect: the same schedule does not break the same law once it alone is repaired. What it implies stays, and may break that law
-/// by itself: then it was not this one.
+/// A known bug caused a failure if fixing only that bug removes the violation. The bugs that it implies stay enabled;
+/// if they violate the invariant by themselves, this one is not the cause.
 impl Quarry for Defect {
     fn did(&self, failed: &Record) -> bool {
         let Some(broken) = &failed.outcome.violation else { return false };
@@ -103,8 +104,8 @@ impl Quarry for Defect {
     }
 }
 
-/// Runs the campaign of `spec` from its first seed on, until something fails, `limits` are reached or `stop` is set; `spec.to` is not
-/// looked at. `on_run` is told how many schedules are finished.
+/// Runs the campaign of `spec` from its first seed until a run fails, `limits` are reached or `stop` is set. `spec.to`
+/// is ignored. `on_run` receives the number of finished schedules.
 pub fn hunt<R: Runner>(
     (spec, swarm): (&Spec, &Swarm),
     (runner, quarry): (&R, &dyn Quarry),
@@ -155,7 +156,7 @@ fn guided<R: Runner>(
     (jobs, stop): (usize, &AtomicBool),
     on_run: &mut dyn FnMut(u64),
 ) -> Hunt {
-    /// Ends a search that has what it was for.
+    /// Stops a search that has reached its limits.
     struct Enough;
 
     let whole = Spec { to: Some(spec.from + limits.within), ..spec.clone() };

@@ -1,4 +1,4 @@
-//! JUnit XML, as CI systems read it.
+//! JUnit XML reports for CI systems.
 
 use std::collections::BTreeMap;
 
@@ -9,10 +9,10 @@ use super::case::CaseResult;
 use super::spec::Spec;
 use crate::guard::PANIC;
 
-/// A suite with a test case for each seed.
+/// Returns a report with one test case per seed.
 ///
 /// # Errors
-/// The report cannot be written as XML.
+/// The report cannot be serialised as XML.
 pub fn report(
     spec: &Spec,
     results: &BTreeMap<u64, CaseResult>,

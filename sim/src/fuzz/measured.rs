@@ -89,7 +89,7 @@ pub struct Spread {
 }
 
 impl Spread {
-    /// The spread of values by ascending seed; `None` if there are none.
+    /// Computes the spread of `(seed, value)` pairs in ascending seed order; `None` if there are none.
     pub fn of(values: impl IntoIterator<Item = (u64, u64)>, higher_is_worse: bool) -> Option<Self> {
         let mut values: Vec<(u64, u64)> = values.into_iter().collect();
         values.sort_by_key(|(_, value)| *value);
@@ -100,7 +100,7 @@ impl Spread {
     }
 }
 
-/// Each kind of cause with its number of runs and its sentence in the first of them, the commonest first.
+/// Returns each kind of cause with its number of runs and its text in the first of them, most common first.
 pub fn causes<'a>(runs: impl IntoIterator<Item = &'a Metrics>) -> Vec<(&'a str, u64, &'a str)> {
     let mut kinds: Vec<(&str, u64, &str)> = Vec::new();
     for run in runs {

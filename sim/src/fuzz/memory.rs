@@ -1,15 +1,16 @@
-//! What the process takes of the machine.
+//! Memory estimates and measurements.
 
 use models::time::Span;
 use scenarios::Scenario;
 use scenarios::workload::Workload;
 
-/// What brokers, clients and laws keep of a record: measured, of `stretch-cluster` with 200 records a second.
+/// Memory per record across brokers, clients and checkers, measured with `stretch-cluster` at 200 records/s.
 const RECORD_BYTES: u64 = 500;
-/// What brokers, clients and laws keep of a replica without records: measured, of `stretch-cluster` with 1,000 and 5,000 partitions.
+/// Memory per empty replica across brokers, clients and checkers, measured with `stretch-cluster` at 1,000 and 5,000
+/// partitions.
 const REPLICA_BYTES: u64 = 4_000;
 
-/// Roughly how much memory a run of the scenario takes for its partitions and their records, in bytes.
+/// Estimates the bytes that a run of the scenario needs for its partitions and records.
 pub fn estimate(scenario: &Scenario) -> u64 {
     let phases = &scenario.phases;
     let seconds = (phases.warm_up + phases.faults + phases.quiet_hold).as_ns() / Span::from_secs(1).as_ns();
@@ -25,7 +26,7 @@ fn of_cluster(workload: &Workload, seconds: u64) -> u64 {
     records.saturating_mul(RECORD_BYTES).saturating_add(replicas.saturating_mul(REPLICA_BYTES))
 }
 
-/// The memory that new work can have without swapping, in bytes; `None` where the system does not tell.
+/// Returns the bytes available without swapping; `None` if the system does not report it.
 pub fn available() -> Option<u64> {
     kilobytes("/proc/meminfo", "MemAvailable:")
 }
@@ -35,7 +36,7 @@ pub fn peak() -> Option<u64> {
     kilobytes("/proc/self/status", "VmHWM:")
 }
 
-/// A figure of the kernel's that is written in kB, in bytes.
+/// Reads a value in kB from a `/proc` file and returns it in bytes.
 fn kilobytes(file: &str, name: &str) -> Option<u64> {
     let text = std::fs::read_to_string(file).ok()?;
     let line = text.lines().find_map(|line| line.strip_prefix(name))?;
@@ -44,7 +45,7 @@ fn kilobytes(file: &str, name: &str) -> Option<u64> {
 }
 
 #[test]
-fn a_month_of_records_and_millions_of_partitions_take_hundreds_of_gigabytes_and_five_minutes_next_to_nothing() {
+fn the_estimate_grows_with_duration_and_partitions() {
     let mut scenario = scenarios::library::find("stretch-cluster").unwrap().scenario().unwrap();
     assert_eq!(estimate(&scenario), 360 * 200 * 500 + 100 * 4 * 4_000);
     let mut wide = scenario.clone();

@@ -1,9 +1,11 @@
-//! Fuzzing: many schedules, what they broke, and the smallest seed of each failure.
+//! Fuzzing: runs many fault schedules and finds the smallest seed of each failure.
 //!
-//! [`spec`] says what a campaign runs; the result of a case depends on that and on its seed, never on the number of jobs, the
-//! shard or the order. [`case`] runs one; [`campaign`] runs all on several threads; [`store`] keeps what is finished, so that
-//! neither an interrupt nor a kill loses it; [`findings`] groups failures, [`summary`] adds up; [`junit`] and [`annotate`]
-//! write what CI systems read. [`guided`] chooses schedules by what earlier ones reached; [`hunt`] counts them to the first failure.
+//! - [`spec`] defines a campaign. A case's result depends only on that and its seed, never on jobs, shard or order.
+//! - [`case`] runs one case, and [`campaign`] runs all on several threads.
+//! - [`store`] persists finished cases, so that they survive an interrupt or a kill.
+//! - [`findings`] groups failures, and [`summary`] computes totals.
+//! - [`junit`] and [`annotate`] write output for CI systems.
+//! - [`guided`] chooses schedules by coverage, and [`hunt`] counts schedules to the first failure.
 
 pub mod annotate;
 pub mod campaign;

@@ -1,16 +1,16 @@
-//! The output directory: what is finished stays finished.
+//! The output directory, which persists the finished cases of a campaign.
 //!
 //! ```text
-//! campaign.json      what is run; another campaign is refused
-//! results.jsonl      a line for each finished case, in the order in which they ended
+//! campaign.json      the specification; a different campaign is rejected
+//! results.jsonl      one line per finished case, in order of completion
 //! failures/17.flt    the replay file of seed 17
-//! index.html         all of it as a page
-//! corpus.json        of guided search: what it knows after its last complete generation
-//! corpus/17.yaml     the schedule of case 17, which reached something new, as a scenario file
+//! index.html         the HTML report
+//! corpus.json        the state of a guided search after its last complete generation
+//! corpus/17.yaml     the schedule of case 17, which reached new coverage, as a scenario file
 //! ```
 //!
-//! A line of `results.jsonl` is written when its replay file is complete, with a single write. A kill can tear the last
-//! line; it is cut off when the campaign goes on, and its case is run again.
+//! Each line of `results.jsonl` is written with a single write, after its replay file is complete. A kill can leave a
+//! partial last line. It is truncated when the campaign resumes, and its case is run again.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File, OpenOptions, TryLockError};
@@ -32,39 +32,39 @@ const FAILURES: &str = "failures";
 const CORPUS: &str = "corpus";
 const CORPUS_STATE: &str = "corpus.json";
 
-/// Why an output directory cannot be used.
+/// An error in using an output directory.
 #[derive(Debug, Error)]
 pub enum StoreError {
-    /// The operating system refused.
+    /// An I/O error.
     #[error("{path}: {source}")]
     Io {
         /// The file or directory.
         path: PathBuf,
-        /// What it said.
+        /// The underlying error.
         source: io::Error,
     },
-    /// It holds another campaign.
-    #[error("{path} holds another campaign ({differences}); give the same options to continue it, or another `--out`")]
+    /// The directory holds a different campaign.
+    #[error("{path} holds another campaign ({differences}); use the same options to resume it, or a different `--out`")]
     Other {
         /// The directory.
         path: PathBuf,
-        /// How it differs.
+        /// Description of the differences.
         differences: String,
     },
-    /// Another process writes to it.
+    /// Another process is writing to the directory.
     #[error("{path} is in use by another `sim fuzz`")]
     InUse {
         /// The directory.
         path: PathBuf,
     },
-    /// A file in it is not what this build writes.
+    /// A file in the directory is not in this build's format.
     #[error("{path}:{line}: {why}")]
     Damaged {
         /// The file.
         path: PathBuf,
         /// The line.
         line: usize,
-        /// What is wrong.
+        /// Description of the problem.
         why: String,
     },
     /// A file could not be written.
@@ -86,7 +86,7 @@ fn io_error(path: &Path) -> impl FnOnce(io::Error) -> StoreError {
 }
 
 impl Store {
-    /// Begins a campaign in `folder`, or continues it: then with the results that it has, by seed.
+    /// Starts or resumes a campaign in `folder`, and returns the store with the existing results by seed.
     ///
     /// # Errors
     /// The directory cannot be used, or holds another campaign.
@@ -106,7 +106,7 @@ impl Store {
         Ok((store, finished))
     }
 
-    /// Reads what is finished, and cuts a torn last line off.
+    /// Reads the finished results, and truncates a partial last line.
     fn read(&self, path: &Path) -> Result<BTreeMap<u64, CaseResult>, StoreError> {
         let text = fs::read(path).map_err(io_error(path))?;
         let complete = text.iter().rposition(|byte| *byte == b'\n').map_or(0, |newline| newline + 1);
@@ -121,17 +121,17 @@ impl Store {
             let result: CaseResult = serde_json::from_slice(line).map_err(|error| StoreError::Damaged {
                 path: path.to_owned(),
                 line: number,
-                why: format!("no result of a case: {error}"),
+                why: format!("invalid case result: {error}"),
             })?;
             finished.insert(result.seed, result);
         }
         Ok(finished)
     }
 
-    /// Keeps a result, and the record of a failure.
+    /// Stores a result, and the recording of a failure.
     ///
     /// # Errors
-    /// The operating system refused.
+    /// A file cannot be written.
     pub fn keep(&mut self, result: &mut CaseResult, record: Option<&Record>) -> Result<(), StoreError> {
         if let (Some(failure), Some(record)) = (&mut result.failure, record) {
             let name = format!("{FAILURES}/{}.flt", result.seed);
@@ -144,7 +144,7 @@ impl Store {
         self.results.write_all(&line).map_err(io_error(&path))
     }
 
-    /// What guided search knew when it was last here.
+    /// Loads the saved state of a guided search.
     ///
     /// # Errors
     /// The file cannot be read.
@@ -154,17 +154,17 @@ impl Store {
             Ok(text) => serde_json::from_slice(&text).map_err(|error| StoreError::Damaged {
                 path,
                 line: error.line(),
-                why: format!("not the corpus of a campaign: {error}"),
+                why: format!("invalid corpus: {error}"),
             }),
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Corpus::default()),
             Err(source) => Err(StoreError::Io { path, source }),
         }
     }
 
-    /// Keeps what guided search knows; `admitted` are the cases whose schedules are new in it, as files.
+    /// Saves the state of a guided search, and writes each newly `admitted` schedule as a file.
     ///
     /// # Errors
-    /// The operating system refused.
+    /// A file cannot be written.
     pub fn keep_corpus(&self, corpus: &Corpus, admitted: &[Admitted]) -> Result<(), StoreError> {
         let folder = self.folder.join(CORPUS);
         fs::create_dir_all(&folder).map_err(io_error(&folder))?;
@@ -176,18 +176,18 @@ impl Store {
         write_atomically(&path, &text)
     }
 
-    /// The build that began the campaign: what it ran stays as that build ran it.
+    /// Returns the build that started the campaign. Its results are kept as they are.
     pub fn begun_by(&self) -> &str {
         &self.begun_by
     }
 
-    /// The directory.
+    /// Returns the directory.
     pub fn folder(&self) -> &Path {
         &self.folder
     }
 }
 
-/// The directory is of this campaign, or of none yet. Returns the build that began it.
+/// Checks that the directory belongs to this campaign or is new. Returns the build that started it.
 fn check_campaign(folder: &Path, spec: &Spec) -> Result<String, StoreError> {
     let path = folder.join(CAMPAIGN);
     match fs::read(&path) {
@@ -195,7 +195,7 @@ fn check_campaign(folder: &Path, spec: &Spec) -> Result<String, StoreError> {
             let known: Spec = serde_json::from_slice(&text).map_err(|error| StoreError::Damaged {
                 path: path.clone(),
                 line: error.line(),
-                why: format!("not the description of a campaign: {error}"),
+                why: format!("invalid campaign description: {error}"),
             })?;
             let differences = known.differences(spec);
             if differences.is_empty() {
@@ -215,7 +215,7 @@ fn check_campaign(folder: &Path, spec: &Spec) -> Result<String, StoreError> {
 /// Writes a file that appears under its name only when it is complete.
 ///
 /// # Errors
-/// The operating system refused.
+/// The file cannot be written.
 pub fn write_atomically(path: &Path, bytes: &[u8]) -> Result<(), StoreError> {
     Ok(replay::file::write_whole(path, bytes)?)
 }

@@ -1,4 +1,4 @@
-//! What the results of a campaign add up to.
+//! Totals over the results of a campaign.
 
 use std::collections::BTreeMap;
 
@@ -8,29 +8,29 @@ use super::case::CaseResult;
 use super::findings::{self, Group};
 use crate::guard::PANIC;
 
-/// What a campaign came to. The same for the same set of results, in whatever order they came.
+/// Summary of a campaign. It does not depend on the order of the results.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Summary {
     /// Cases run.
     pub cases: u64,
-    /// Cases that broke something.
+    /// Cases that failed.
     pub failures: u64,
     /// Cases that panicked, among the failures.
     pub panics: u64,
-    /// Inputs that processes were given, in all.
+    /// Total inputs delivered to processes.
     pub inputs: u64,
-    /// Virtual nanoseconds, in all.
+    /// Total virtual time in nanoseconds.
     pub virtual_ns: u64,
     /// XOR of the fingerprints of all cases.
     pub fingerprint: u64,
-    /// How many cases reached each state of interest.
+    /// Number of cases that reached each state of interest.
     pub reached: BTreeMap<String, u64>,
     /// The failures, grouped.
     pub groups: Vec<Group>,
 }
 
 impl Summary {
-    /// Adds results up.
+    /// Summarises the results.
     pub fn of(results: &BTreeMap<u64, CaseResult>) -> Self {
         let mut summary = Self { groups: findings::group(results.values()), ..Self::default() };
         for (word, _) in models::laws::Coverage::default().flags() {

@@ -1,7 +1,7 @@
-//! Clients that find their cluster by a name, and operators who move them.
+//! DNS-based failover and failback of clients.
 //!
-//! An application has a client in each cluster that it may use; one of them runs. Whose name leads elsewhere goes on as long as it is up;
-//! when it would start again, its counterpart in the other cluster starts in its place.
+//! An application has a client in each cluster that it may use, and one of them runs. A client whose DNS name points
+//! elsewhere continues as long as it is up. When it would restart, its counterpart in the other cluster starts instead.
 
 use models::id::ProcessId;
 use models::node::Node;
@@ -11,28 +11,28 @@ use super::{Hold, Injector, Step};
 use crate::kernel::Simulation;
 use crate::member::Members;
 
-/// How often a client is looked at that is to move, or a mirror that is to catch up.
+/// Polling interval for a client that is due to move, or a mirror that must catch up.
 const LOOK: Span = Span::from_secs(1);
 
-/// A client, and who stands for the same application in the cluster that its name leads to.
+/// A client and its counterpart in the cluster that its DNS name points to.
 pub(super) type Moves = (ProcessId, ProcessId);
 
 impl Injector {
-    /// Lets names lead elsewhere, as caches learn of it: the first client after `within.0`, the last after `within.1`.
+    /// Repoints the clients' DNS names as their caches expire: the first after `within.0`, the last after `within.1`.
     pub(super) fn redirect(&mut self, clients: &[Moves], within: (Span, Span), sim: &Simulation<Node>) {
         for (after, (client, instead)) in spread(within, clients) {
             self.steps.insert((sim.now() + after, Step::LearnsName(*client, *instead)), ());
         }
     }
 
-    /// A client's resolver gives the other address from now on.
+    /// Makes a client's resolver return the other cluster's address from now on.
     pub(super) fn learn_name(&mut self, client: ProcessId, instead: ProcessId, sim: &mut Simulation<Node>) {
         self.lead_back(instead, sim);
         self.lead_away(client, instead, sim);
         self.steps.insert((sim.now() + LOOK, Step::LooksUpName(client)), ());
     }
 
-    /// A client whose name leads elsewhere starts there when it is down, and nothing holds it.
+    /// Starts a redirected client's counterpart once the client is down and no fault holds it.
     pub(super) fn look_up_name(&mut self, client: ProcessId, sim: &mut Simulation<Node>) {
         let Some(instead) = self.away.get(&client).copied() else { return };
         let is_held = self.holds.contains_key(&Hold::Down(client)) || !sim.is_host_up(sim.host_of(client));
@@ -43,7 +43,7 @@ impl Injector {
         }
     }
 
-    /// Tells clients to stop. Their counterparts begin when all is copied that they have written.
+    /// Stops the clients. Their counterparts start when everything that they wrote has been mirrored.
     pub(super) fn fail_back(&mut self, index: usize, clients: &[Moves], sim: &mut Simulation<Node>) {
         for (client, instead) in clients {
             self.lead_away(*client, *instead, sim);
@@ -52,7 +52,7 @@ impl Injector {
         self.steps.insert((sim.now() + LOOK, Step::LooksForCopies(index)), ());
     }
 
-    /// Lets the clients of a cluster begin if those elsewhere have stopped and mirrors have copied everything.
+    /// Starts a cluster's clients if their counterparts have stopped and mirrors have copied everything.
     pub(super) fn look_for_copies(
         &mut self,
         index: usize,
@@ -74,7 +74,7 @@ impl Injector {
         }
     }
 
-    /// Starts a process, unless its name leads elsewhere or something holds it down.
+    /// Starts a process, unless it is redirected or a fault holds it down.
     pub(super) fn start(&self, process: ProcessId, sim: &mut Simulation<Node>) {
         let is_held = self.holds.contains_key(&Hold::Down(process)) || self.away.contains_key(&process);
         if !is_held && !sim.is_up(process) {
@@ -107,7 +107,7 @@ fn tell(client: ProcessId, elsewhere: bool, sim: &mut Simulation<Node>) {
     }
 }
 
-/// Each with its moment, evenly from the first to the last.
+/// Pairs each item with a delay, evenly spaced from `first` to `last`.
 pub(super) fn spread<T>((first, last): (Span, Span), all: &[T]) -> impl Iterator<Item = (Span, &T)> {
     let steps = all.len().saturating_sub(1).max(1) as u64;
     (0..).zip(all).map(move |(place, one)| (first + last.saturating_sub(first).scaled(place, steps), one))

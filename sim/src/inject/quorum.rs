@@ -1,4 +1,5 @@
-//! Operators who change the voters of the metadata quorum, with `kafka-metadata-quorum.sh`, or make that possible, with `kafka-features.sh`.
+//! Simulates an operator who changes the metadata quorum's voters (`kafka-metadata-quorum.sh`) or enables such changes
+//! (`kafka-features.sh`).
 
 use models::id::ProcessId;
 use models::kafka::Timer as KafkaTimer;
@@ -17,27 +18,27 @@ use crate::kernel::Simulation;
 
 /// `retry.backoff.ms` of the tool.
 const LOOK: Span = Span::from_ms(100);
-/// `default.api.timeout.ms`: then the tool gives up.
+/// `default.api.timeout.ms`, after which the tool gives up.
 const PATIENCE: Span = Span::from_secs(60);
 
-/// An operator who waits for an answer.
+/// An operator's request that awaits its response.
 #[derive(Clone, Debug)]
 pub(super) struct Asking {
-    /// Whose vote it is about; any controller for an upgrade, which is about none.
+    /// The controller to add or remove; an arbitrary one for a version upgrade.
     controller: ProcessId,
     since: Instant,
-    /// Who has been asked, in which life.
+    /// The leader that received the request, with its incarnation.
     leader: Option<(ProcessId, u32)>,
 }
 
 impl Injector {
-    /// The operator begins to look for the leader.
+    /// Starts the request by looking for the leader.
     pub(super) fn ask_quorum(&mut self, index: usize, controller: ProcessId, sim: &Simulation<Node>) {
         self.asking.insert(index, Asking { controller, since: sim.now(), leader: None });
         self.steps.insert((sim.now(), Step::LooksAtQuorum(index)), ());
     }
 
-    /// The operator looks for an answer, or for a leader to ask. Whoever has resigned meanwhile is no answer.
+    /// Polls for the response, or for a leader to send the request to. If the leader has resigned meanwhile, retries.
     pub(super) fn look_at_quorum(&mut self, index: usize, deployment: &Deployment, sim: &mut Simulation<Node>) {
         let Some(Asking { controller, since, leader }) = self.asking.get(&index).cloned() else { return };
         let end = leader.and_then(|(leader, life)| {
@@ -67,7 +68,7 @@ impl Injector {
         }
         if leader.is_none() || end.is_some() {
             let leader = newest_leader(deployment, sim);
-            // Of whom is to vote no longer, the quorum tells which disk it knows.
+            // To remove a voter, use the directory id that the quorum has on record.
             let listed = |replica: Replica| {
                 let voters = leader.and_then(|leader| raft(sim, leader)).map(Raft::voters);
                 voters.filter(|_| !adds).and_then(|voters| voters.of(replica.node)).unwrap_or(replica)
@@ -88,7 +89,7 @@ fn raft(sim: &Simulation<Node>, controller: ProcessId) -> Option<&Raft> {
     if let Node::Controller(controller) = sim.process(controller) { Some(controller.raft()) } else { None }
 }
 
-/// Who takes itself for the leader, in the newest epoch.
+/// Returns the running controller that acts as leader in the highest epoch.
 fn newest_leader(deployment: &Deployment, sim: &Simulation<Node>) -> Option<ProcessId> {
     let running = deployment.controllers().map(|(_, process)| process);
     let running = running.filter(|process| sim.is_up(*process) && !sim.is_paused(*process));

@@ -1,4 +1,4 @@
-//! The schedules that reached something new, and how rare that is.
+//! The corpus: schedules that reached new coverage, weighted by how rare that coverage is.
 
 use std::collections::BTreeMap;
 
@@ -11,54 +11,54 @@ use serde::{Deserialize, Serialize};
 
 use super::trace::Trace;
 
-/// The weight of a feature that a single case has reached.
+/// Weight of a feature that only one case has reached.
 const RARE: u64 = 1_000_000;
 
-/// A schedule that was kept.
+/// A schedule in the corpus.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
     /// The case's number.
     pub number: u64,
-    /// What it was made from.
+    /// The case that it was mutated from.
     pub parent: Option<u64>,
-    /// Its seeds: the start-up's is the world.
+    /// Its seeds. The warm-up seed identifies the configuration.
     pub seeds: Seeds,
-    /// What happened.
+    /// The fault schedule.
     pub schedule: Schedule,
-    /// What it was the first to reach.
+    /// The features that it was the first to reach.
     pub features: Vec<u64>,
-    /// When something happened in its run.
+    /// Times of interesting events in its run.
     pub moments: Vec<Span>,
 }
 
-/// A case that was run, to be looked at.
+/// A finished case, to be offered to the corpus.
 #[derive(Debug)]
 pub struct Found {
     /// The case's number.
     pub number: u64,
-    /// What it was made from.
+    /// The case that it was mutated from.
     pub parent: Option<u64>,
     /// The case.
     pub case: Case,
-    /// What it reached.
+    /// Its coverage.
     pub trace: Trace,
 }
 
-/// All that guided search remembers.
+/// The state of a guided search.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Corpus {
-    /// Generations that are complete.
+    /// Number of completed generations.
     pub generations: u64,
     /// The schedules, by ascending number.
     pub entries: Vec<Entry>,
-    /// How many cases reached each feature.
+    /// Number of cases that reached each feature.
     reached: BTreeMap<u64, u32>,
-    /// How many cases were made from an entry.
+    /// Number of cases mutated from each entry.
     children: BTreeMap<u64, u32>,
 }
 
 impl Corpus {
-    /// Takes note of a case, and keeps its schedule if it is the first to reach something.
+    /// Records a case's coverage, and keeps its schedule if it reached a new feature. Returns whether it was kept.
     pub fn add(&mut self, found: Found) -> bool {
         let Found { number, parent, case, trace } = found;
         if let Some(parent) = parent {
@@ -81,7 +81,7 @@ impl Corpus {
         is_new
     }
 
-    /// A schedule to be changed: the rarer what it reached first, and the fewer were made from it, the more likely.
+    /// Picks a schedule to mutate, favouring those with rare features and few children.
     pub fn choose(&self, random: &mut Random) -> Option<&Entry> {
         if self.entries.is_empty() {
             return None;
@@ -90,21 +90,21 @@ impl Corpus {
         Some(&self.entries[random.weighted(&energies)])
     }
 
-    /// Another schedule of the same world.
+    /// Picks another schedule of the same configuration.
     pub fn other_of(&self, world: u64, than: u64, random: &mut Random) -> Option<&Entry> {
         let is_other = |entry: &&Entry| entry.seeds.start_up == world && entry.number != than;
         let others: Vec<&Entry> = self.entries.iter().filter(is_other).collect();
         (!others.is_empty()).then(|| *random.pick(&others))
     }
 
-    /// How many features were reached in all.
+    /// Returns the total number of features reached.
     pub fn features(&self) -> usize {
         self.reached.len()
     }
 
     fn energy(&self, entry: &Entry) -> u64 {
         let rarity = |feature: &u64| RARE / u64::from(self.reached.get(feature).copied().unwrap_or(1).max(1));
-        // A schedule that was the first to reach very much is the first of all, not the most interesting one.
+        // Cap the weight: a schedule with very many new features is merely an early one.
         let rarity = entry.features.iter().map(rarity).sum::<u64>().min(8 * RARE);
         let children = u64::from(self.children.get(&entry.number).copied().unwrap_or(0));
         (rarity / (1 + children)).max(1)

@@ -1,12 +1,12 @@
-//! Guided search: schedules that reached something new are kept and changed.
+//! Coverage-guided search: schedules that reach new coverage are kept and mutated.
 //!
-//! Cases come in generations. What a generation runs is decided when it begins, from the corpus as the generation before it
-//! left it; what came of it is looked at in the order of the cases' numbers when all are finished. So results depend neither
-//! on the number of jobs nor on which case ended first, and a campaign that was killed goes on as if it had not been.
+//! Cases run in generations. A generation is planned from the corpus as the previous one left it, and its results are
+//! processed in case order once all have finished. Results therefore depend neither on the number of jobs nor on
+//! completion order, and a campaign that was killed resumes as if it had not been.
 //!
-//! A case of two is drawn from its number as in a random search: the same case that a random campaign runs. The others are
-//! changes of a schedule of the corpus, whose chance is mostly that of the parent: up to the first change they are the
-//! parent's run, so that what happened in it at some moment happens again.
+//! Every second case is generated from its number, exactly as in a random campaign. The others mutate a schedule from
+//! the corpus and usually keep its seed. Up to the first mutation they repeat the parent's run, so its events recur at
+//! the same times.
 
 pub mod corpus;
 pub mod trace;
@@ -29,17 +29,17 @@ use super::campaign::News;
 use super::case::{self, CaseResult, Runner};
 use super::spec::Spec;
 
-/// Cases of a generation.
+/// Number of cases per generation.
 const GENERATION: u64 = 16;
-/// One case in so many is drawn anew.
+/// One case in this many is generated from scratch.
 const FRESH: u64 = 2;
-/// How often somebody who waits for results is told that there are none yet.
+/// Interval between ticks while no result arrives.
 const TICK: Duration = Duration::from_millis(200);
 
 /// A case whose schedule was kept, and the schedule as a scenario file.
 pub type Admitted = (u64, String);
 
-/// Called at the end of each generation, with the schedules that it brought.
+/// Callback at the end of each generation, with the schedules that it added to the corpus.
 pub type Keep<'a, E> = dyn FnMut(&Corpus, &[Admitted]) -> Result<(), E> + 'a;
 
 /// A case of a generation.
@@ -49,7 +49,7 @@ struct Planned {
     parent: Option<u64>,
 }
 
-/// What came of it.
+/// Result of a planned case.
 struct Ran {
     index: usize,
     result: CaseResult,
@@ -57,11 +57,11 @@ struct Ran {
     trace: Trace,
 }
 
-/// Runs the campaign. `corpus` is empty, or as an earlier process left it; cases for which `is_done` is true are run again only
-/// where the corpus needs to know what they reach, and then not reported.
+/// Runs the campaign. `corpus` is empty or restored from an earlier process. Cases for which `is_done` is true are run
+/// again only if the corpus needs their coverage, and are not reported.
 ///
 /// # Errors
-/// Those of `on_news` and of `keep`, which is called with the corpus at the end of each generation.
+/// Returns any error from `on_news` or from `keep`, which is called with the corpus at the end of each generation.
 pub fn run<R: Runner, E>(
     (spec, swarm): (&Spec, &Swarm),
     runner: &R,
@@ -87,7 +87,7 @@ pub fn run<R: Runner, E>(
             None => on_news(News::Tick),
         })?;
         if ran.len() < planned.len() {
-            // Interrupted: the generation is planned again as it was.
+            // Interrupted. On resume, the same generation is planned again.
             return Ok(());
         }
         let admitted: Vec<Admitted> = planned
@@ -106,7 +106,7 @@ pub fn run<R: Runner, E>(
     }
 }
 
-/// What case `number` is.
+/// Generates or mutates case `number`.
 fn plan(swarm: &Swarm, corpus: &Corpus, number: u64) -> Planned {
     let mut random = Random::new(number, Purpose::Search, 0);
     let parent = if number.is_multiple_of(FRESH) { None } else { corpus.choose(&mut random) };
@@ -124,13 +124,13 @@ fn plan(swarm: &Swarm, corpus: &Corpus, number: u64) -> Planned {
         other: other.map(|entry| &entry.schedule),
     };
     let schedule = mutate(&parent.schedule, material, &mut random);
-    // Other chance now and then: what depends on it is not found by schedules alone.
+    // Occasionally use a new seed, since schedules alone cannot find what depends on other randomness.
     let faults = if random.chance(3, 4) { parent.seeds.faults } else { number };
     let case = Case { scenario, seeds: Seeds { start_up: world, faults }, schedule };
     Planned { number, case, parent: Some(parent.number) }
 }
 
-/// Runs the cases of a generation, those of a world together.
+/// Runs the cases of a generation, grouped by configuration.
 fn run_generation<R: Runner, E>(
     planned: &[Planned],
     runner: &R,
@@ -182,7 +182,7 @@ fn run_generation<R: Runner, E>(
     })
 }
 
-/// Whether a case is one that a random campaign runs too, so that its seed alone repeats it.
+/// Returns whether a random campaign also runs this case, so that its seed alone repeats it.
 pub fn is_drawn(seeds: Seeds) -> bool {
     seeds == seeds_of(seeds.faults) && seeds.start_up == world_of(seeds.faults)
 }

@@ -1,14 +1,14 @@
-//! What states of the protocols a run went through, from observations alone, so that the same could be said of real hosts.
+//! Protocol-state coverage of a run. It uses only observations, so it could also be computed for real hosts.
 //!
-//! A feature is a hash of something that a run reached:
+//! A feature is a hash of one of these:
 //!
-//! - two kinds of observations that one process made one after the other;
-//! - a belief beside the truth: a leader with an epoch older than, equal to or newer than what controllers tell; a controller
-//!   that acts in an old epoch; a request that is stale or not;
-//! - an abstract state of the cluster (controllers, roles in ZooKeeper or the metadata quorum, processes down, sizes of ISRs, leaders, faults), and the
-//!   step from one such state to the next.
+//! - two kinds of observation that one process made in succession;
+//! - a process's view compared with the global state: a leader whose epoch is older than, equal to or newer than the
+//!   controllers' latest; a controller that acts in an old epoch; a request that is stale or not;
+//! - an abstract state of the cluster (controllers, roles in ZooKeeper or the metadata quorum, processes down, ISR
+//!   sizes, leaders, faults), or a transition between two such states.
 //!
-//! Numbers are put into few buckets: a state that differs in a count of records only is the same state.
+//! Numbers are reduced to a few buckets, so states that differ only in a record count are the same.
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,12 +23,12 @@ use scenarios::Scenario;
 
 use crate::kernel::Observer;
 
-/// Moments closer together than this are one.
+/// Events closer together than this count as one point in time.
 const MOMENT: Span = Span::from_ms(100);
-/// Most moments of a run; a run with more of them is no better a parent.
+/// Maximum number of interesting times per run. More would not make it a better parent.
 const MOST_MOMENTS: usize = 256;
 
-/// What a run reached so far.
+/// The coverage of a run so far.
 #[derive(Clone, Debug)]
 pub struct Trace {
     start: Instant,
@@ -37,13 +37,13 @@ pub struct Trace {
     features: BTreeSet<u64>,
     moments: Vec<Span>,
     last: BTreeMap<ProcessId, Discriminant<Observation>>,
-    /// Pairs that were seen already: most are.
+    /// Pairs seen so far, which is most of those that occur.
     pairs: BTreeSet<u64>,
     cluster: Cluster,
     state: Option<u64>,
 }
 
-/// What is believed and what is so.
+/// The state of the cluster, and each process's view of it.
 #[derive(Clone, Debug, Default)]
 struct Cluster {
     down: BTreeSet<ProcessId>,
@@ -52,7 +52,7 @@ struct Cluster {
     /// The greatest controller epoch.
     controller_epoch: i32,
     roles: BTreeMap<ProcessId, (ZkRole, u32)>,
-    /// Of KRaft mode.
+    /// Roles and epochs in the KRaft quorum.
     quorum: BTreeMap<ProcessId, (QuorumRole, i32)>,
     sessions: BTreeMap<ProcessId, ZkClientState>,
     faults: usize,
@@ -61,16 +61,16 @@ struct Cluster {
 
 #[derive(Clone, Debug, Default)]
 struct Partition {
-    /// The greatest leader epoch that a controller has told anybody of.
+    /// The highest leader epoch that a controller has published.
     told: i32,
-    /// Who believes to lead, in which epoch.
+    /// Brokers that act as leader, with their epochs.
     leaders: BTreeMap<ProcessId, i32>,
-    /// How many replicas the newest leader takes for in sync.
+    /// ISR size according to the newest leader.
     isr: usize,
 }
 
 impl Trace {
-    /// Of a run of this scenario. What happens during the start-up does not count.
+    /// Creates a trace for a run of `scenario`. The warm-up is not counted.
     pub fn new(scenario: &Scenario) -> Self {
         Self {
             start: Instant::ZERO + scenario.phases.warm_up,
@@ -85,7 +85,7 @@ impl Trace {
         }
     }
 
-    /// The features, ascending, and the moments.
+    /// Returns the features and the times of interesting events.
     pub fn finish(self) -> (BTreeSet<u64>, Vec<Span>) {
         (self.features, self.moments)
     }
@@ -113,7 +113,7 @@ impl Trace {
         }
     }
 
-    /// A belief beside what is so.
+    /// Records features that compare a process's view with the global state.
     fn relate(&mut self, what: &Observation, process: ProcessId) {
         match what {
             Observation::Acknowledge { partition, .. } => {
@@ -169,7 +169,7 @@ impl Trace {
         }
     }
 
-    /// Whether something of the abstract state has changed.
+    /// Updates the abstract state and returns whether it changed.
     fn follow(&mut self, what: &Observation, process: ProcessId) -> bool {
         let cluster = &mut self.cluster;
         match what {
@@ -240,7 +240,7 @@ impl Cluster {
         }
     }
 
-    /// The abstract state.
+    /// Returns a hash of the abstract state.
     fn state(&self, replicas: usize, min_isr: usize) -> u64 {
         let role = |wanted: ZkRole| self.roles.values().filter(|(role, _)| *role == wanted).count();
         let zookeeper = (role(ZkRole::Leading).min(2), role(ZkRole::Following).min(3), role(ZkRole::Looking).min(3));
@@ -276,7 +276,7 @@ impl Cluster {
     }
 }
 
-/// Whether a fault that begins just then may meet something half done.
+/// Returns whether a fault that begins at this event may interrupt an operation in progress.
 fn is_interesting(what: &Observation) -> bool {
     match what {
         Observation::ControllerBegin { .. }
