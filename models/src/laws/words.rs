@@ -1,28 +1,28 @@
-//! How laws say things to people: lists, what may be missing, moments.
+//! Formatting helpers for messages: lists, optional values and times.
 
 use std::fmt::Display;
 
 use crate::time::Instant;
 
-/// `3, 4`; `nobody` if it is empty.
+/// Formats a list as `3, 4`, or `none` if it is empty.
 pub(super) fn list(items: impl IntoIterator<Item = impl Display>) -> String {
     let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
-    if items.is_empty() { "nobody".to_owned() } else { items.join(", ") }
+    if items.is_empty() { "none".to_owned() } else { items.join(", ") }
 }
 
-/// The thing, or `none`.
+/// Formats the value, or `none`.
 pub(super) fn or_none(item: Option<impl Display>) -> String {
     item.map_or_else(|| "none".to_owned(), |item| item.to_string())
 }
 
-/// A moment as reports tell it, in seconds relative to `start`, the end of the start-up: `+12.345`.
+/// Formats a time in seconds relative to `start`, the end of the warm-up: `+12.345`.
 pub(super) fn moment(at: Instant, start: Instant) -> String {
     let (sign, span) = if at >= start { ('+', at - start) } else { ('-', start - at) };
     format!("{sign}{}.{:03}", span.as_ms() / 1_000, span.as_ms() % 1_000)
 }
 
 #[test]
-fn moments_count_from_the_end_of_the_start_up() {
+fn times_are_relative_to_the_end_of_the_warm_up() {
     let at = |ms| Instant::ZERO + crate::time::Span::from_ms(ms);
     assert_eq!([at(42_345), at(29_999)].map(|it| moment(it, at(30_000))), ["+12.345", "-0.001"]);
 }

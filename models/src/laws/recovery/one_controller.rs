@@ -72,7 +72,7 @@ impl OneController {
         let wait = self.wait(views)?;
         let (store, node) =
             if views.roster.servers.is_empty() { ("the metadata log", "node") } else { ("/controller", "broker") };
-        let stored = views.store.controller().map_or_else(|| "nobody".to_owned(), |id| format!("{node} {id}"));
+        let stored = views.store.controller().map_or_else(|| "no controller".to_owned(), |id| format!("{node} {id}"));
         let name = |process| views.roster.process_name(process);
         let what = match wait {
             Wait::Nobody => format!("there is no active controller; {store} names {stored}"),

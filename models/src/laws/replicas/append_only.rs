@@ -26,7 +26,7 @@ pub(in crate::laws) fn on_append(
                 return;
             }
             let led =
-                reign.map_or_else(|| "does not lead".to_owned(), |reign| format!("leads in epoch {}", reign.epoch));
+                reign.map_or_else(|| "is not the leader".to_owned(), |reign| format!("leads in epoch {}", reign.epoch));
             format!("appended at offset {base_offset} in epoch {epoch}, but its log ends at {leo} and it {led}")
         }
         ReplicaRole::Follower => match views.epoch_logs.compare(partition, epoch, base_offset, values) {

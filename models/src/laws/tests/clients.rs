@@ -1,4 +1,4 @@
-//! Histories of clients.
+//! Test histories for the client invariants.
 
 use crate::id::{BrokerId, ValueId};
 use crate::kafka::protocol::ErrorCode;
@@ -26,7 +26,7 @@ fn give_up(h: &mut History, value: u64) {
 }
 
 pub(super) const STORIES: &[Planted] = &[
-    // What retention deleted is not lost; what stands behind the log's start is.
+    // Records deleted by retention are not lost; unread records after the log start offset are.
     (
         Law::LostWrite,
         |h| {
@@ -40,7 +40,7 @@ pub(super) const STORIES: &[Planted] = &[
             h.poll(2, &[3]);
         },
     ),
-    // A reader that was to begin at the end owes nothing of what lies before; with it there is one that owes all.
+    // A consumer that starts at the end need not read earlier records, unless another one starts at the beginning.
     (
         Law::LostWrite,
         |h| {
@@ -58,7 +58,7 @@ pub(super) const STORIES: &[Planted] = &[
             h.poll(2, &[3]);
         },
     ),
-    // Overtaken by retention, the reader goes on at the end, as it was told to.
+    // Retention deletes the consumer's position, so it resets to the end.
     (
         Law::Unseen,
         |h| {
@@ -87,7 +87,7 @@ pub(super) const STORIES: &[Planted] = &[
             (0..5).for_each(|offset| h.see(6, poll(offset, offset + 1)));
             h.poll(4, &[5]);
         },
-        // Told to go on elsewhere.
+        // The position was reset.
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
             h.poll(0, &[1, 2, 3]);
@@ -119,7 +119,7 @@ pub(super) const STORIES: &[Planted] = &[
             h.send(2);
             h.write(&[1, 2, 3], 0, 0, &[2, 1]);
         },
-        // Acknowledged in another order than they stand in.
+        // Acknowledged out of log order.
         |h| {
             h.send(1);
             h.send(2);
@@ -136,7 +136,7 @@ pub(super) const STORIES: &[Planted] = &[
             h.poll(0, &[1]);
             fail(h, 1);
         },
-        // Unknown is not failed.
+        // An indeterminate send has not failed.
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1]);
             h.poll(0, &[1]);
@@ -208,7 +208,7 @@ pub(super) const STORIES: &[Planted] = &[
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             answer(h, 1, 0, 1);
         },
-        // A deposed leader cannot know better.
+        // A deposed leader may be stale.
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1]);
             h.state(Some(2), 1, &[2, 3]);
@@ -226,7 +226,7 @@ fn poll(offset: u64, value: u64) -> Observation {
 }
 
 #[test]
-fn what_nobody_saw_is_not_told() {
+fn unobserved_state_is_left_out_of_violations() {
     let told = |sight: Sight| {
         let mut h = History::started(Facts { sight, ..facts() });
         h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
@@ -235,17 +235,19 @@ fn what_nobody_saw_is_not_told() {
             h.down(3, false);
         }
         h.poll(0, &[2]);
-        h.judge.first_violation().expect("an offset stands for two values").state.clone()
+        h.judge.first_violation().expect("an offset has two values").state.clone()
     };
     let stored = "stored leader 1 epoch 0 isr [1, 2, 3]";
-    let unknown = "how far its replicas are is not known";
+    let unknown = "replica offsets unknown";
     let some = Sight::CLIENTS | Sight::TRANSACTIONS;
     for (sight, expected) in [
         (some, format!("{stored}, {unknown}")),
         (some | Sight::PROCESSES, format!("{stored}, broker 3 down, {unknown}")),
         (
             Sight::all(),
-            format!("TrueHW 3, {stored}, broker 1 leo 3 hw 3, broker 2 leo 3 hw 3, broker 3 down leo 3 hw 3"),
+            format!(
+                "committed up to offset 3, {stored}, broker 1 leo 3 hw 3, broker 2 leo 3 hw 3, broker 3 down leo 3 hw 3"
+            ),
         ),
     ] {
         assert_eq!(told(sight), expected);

@@ -1,4 +1,4 @@
-//! What the settings do not promise is permitted and counted; everything else stays a breach.
+//! Preconditions: violations that the configuration allows are counted, and all others fail.
 
 use crate::id::{BrokerId, ValueId, Zxid};
 use crate::kafka::config::Acks;
@@ -14,7 +14,7 @@ const ACKS_1: fn() -> Facts = || Facts { acks: Acks::Leader, idempotence: false,
 const UNCLEAN: fn() -> Facts = || Facts { unclean_election: true, ..facts() };
 const MIN_ISR_3: fn() -> Facts = || Facts { min_isr: 3, ..facts() };
 
-/// The leader alone had the acknowledged record 2; the next leader puts 3 in its place.
+/// Only the leader had the acknowledged record 2; the next leader replaces it with 3.
 const SINGLE_COPY_LOST: Story = |h| {
     h.write(&[1, 2, 3], 0, 0, &[1]);
     h.send(2);
@@ -27,7 +27,7 @@ const SINGLE_COPY_LOST: Story = |h| {
     h.poll(0, &[1, 3, 4]);
 };
 
-/// Broker 3 leads from outside the ISR; the records 2 and 3 are gone, and 4 takes their place.
+/// Broker 3 is elected from outside the ISR. Records 2 and 3 are lost and replaced by 4.
 const UNCLEAN_ELECTION: Story = |h| {
     h.write(&[1, 2, 3], 0, 0, &[1]);
     h.state(Some(1), 0, &[1, 2]);
@@ -36,7 +36,7 @@ const UNCLEAN_ELECTION: Story = |h| {
     h.state(Some(3), 2, &[3]);
     h.begin(3, 2);
     h.write(&[3], 1, 2, &[4]);
-    // A deposed leader goes on in its old epoch.
+    // A deposed leader continues in its old epoch.
     h.high_watermark(&[1], 0, 3);
     h.truncate(1, (3, 1), 2, TruncateReason::DivergingEpoch);
     h.write(&[3], 2, 2, &[5, 6]);
@@ -44,7 +44,7 @@ const UNCLEAN_ELECTION: Story = |h| {
     h.poll(0, &[1, 4, 5, 6]);
 };
 
-/// Broker 1, the last in the ISR, loses the record 2 with the power and leads again.
+/// Broker 1, the last ISR member, loses record 2 in a power failure and becomes leader again.
 fn last_replica_standing(h: &mut History, lossy: bool) {
     h.write(&[1, 2, 3], 0, 0, &[1]);
     h.state(Some(1), 0, &[1]);
@@ -56,7 +56,7 @@ fn last_replica_standing(h: &mut History, lossy: bool) {
     h.poll(0, &[1, 3]);
 }
 
-/// Broker 2 loses record 2 in a crash; an ISR with it is written before it has caught up.
+/// Broker 2 loses record 2 in a crash. If `crossed`, an ISR that includes it is written before it has caught up.
 fn restart_in_isr(h: &mut History, crossed: bool) {
     h.write(&[1, 2, 3], 0, 0, &[1, 2]);
     h.down(2, true);
@@ -97,7 +97,7 @@ fn acks_1_may_lose_what_was_not_replicated() {
 }
 
 #[test]
-fn acks_0_promises_nothing() {
+fn acks_0_guarantees_nothing() {
     let facts = Facts { acks: Acks::None, idempotence: false, ..facts() };
     let story: Story = |h| {
         h.send(1);
@@ -110,19 +110,19 @@ fn acks_0_promises_nothing() {
     check("acks=0", facts, story, &Expect { broken: None, permitted: &[(Law::Unseen, "acks=0")] });
 }
 
-/// What became of the first of two records.
+/// The outcome of the first of two sends.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum First {
     Answered,
-    /// Before the second was answered.
+    /// Timed out before the second was acknowledged.
     GivenUp,
-    /// After that.
+    /// Timed out after the second was acknowledged.
     GivenUpLate,
-    /// Nobody knows.
+    /// Still pending.
     Open,
 }
 
-/// One request at a time, no idempotence: 2 stands before 1.
+/// One request in flight, no idempotence: record 2 is written before record 1.
 fn one_at_a_time(h: &mut History, first: First) {
     let give_up = |h: &mut History| {
         let (value, error) = (ValueId(1), ErrorCode::RequestTimedOut);
@@ -152,7 +152,7 @@ fn one_at_a_time(h: &mut History, first: First) {
 }
 
 #[test]
-fn what_a_producer_has_given_up_may_still_arrive() {
+fn a_send_that_timed_out_may_still_arrive() {
     let facts = || Facts { idempotence: false, ..facts() };
     let permitted = &[(Law::NonmonotonicSend, "KIP-98")];
     check("given up", facts(), |h| one_at_a_time(h, First::GivenUp), &Expect { broken: None, permitted });
@@ -180,7 +180,7 @@ fn unclean_elections_excuse_losses_where_they_are_configured() {
     check("unclean", UNCLEAN(), UNCLEAN_ELECTION, &Expect { broken: None, permitted });
     let expect = Expect { broken: Some(Law::NoElectOutside), permitted: &[] };
     check("unclean, but off", facts(), UNCLEAN_ELECTION, &expect);
-    // Records acknowledged after the election are promised again.
+    // Records acknowledged after the election are guaranteed again.
     let later: Story = |h| {
         UNCLEAN_ELECTION(h);
         h.write(&[3, 1], 4, 2, &[7, 8]);
@@ -192,7 +192,7 @@ fn unclean_elections_excuse_losses_where_they_are_configured() {
     assert!(matches!(reports[Law::LostWrite as usize].outcome, crate::laws::Outcome::Broken(_)), "{reports:#?}");
 }
 
-/// A leader says that it acknowledges one record.
+/// Observes a leader acknowledging one record.
 fn acknowledge(h: &mut History, broker: u16, base_offset: u64) {
     let (records, acks, high_watermark, maximal_isr, min_isr) = (1, Acks::All, base_offset + 1, 2, 2);
     h.broker(
@@ -201,8 +201,8 @@ fn acknowledge(h: &mut History, broker: u16, base_offset: u64) {
     );
 }
 
-/// Broker 3 is elected from outside the ISR, in epoch 2, and has or has not the record 2, which broker 1 acknowledges when the
-/// election is long over: it has not heard of it. Then nobody reads it.
+/// Broker 3 is elected from outside the ISR in epoch 2, with or without record 2. Broker 1, unaware of the election,
+/// acknowledges that record afterwards. No consumer reads it.
 fn acknowledged_late(h: &mut History, elected_has_it: bool) {
     h.write(&[1, 2, 3], 0, 0, &[1]);
     h.state(Some(1), 0, &[1, 2]);
@@ -236,7 +236,8 @@ fn acknowledged_by_two(h: &mut History) {
     acknowledge(h, 1, 1);
 }
 
-/// What a law comes to where unclean elections are allowed: whether it is broken, and how often that is permitted.
+/// Runs a history with unclean elections enabled. Returns whether the invariant is violated, and the number of allowed
+/// violations.
 fn where_unclean(law: Law, story: impl FnOnce(&mut History)) -> (bool, u64) {
     let mut history = History::started(UNCLEAN());
     story(&mut history);
@@ -249,7 +250,8 @@ fn lost_writes(story: impl FnOnce(&mut History)) -> (bool, u64) {
     where_unclean(Law::LostWrite, story)
 }
 
-/// A consumer has read two records from broker 1. Broker 3, which has the first alone, is elected, and two others follow it there.
+/// A consumer has read two records from broker 1. Broker 3, which has only the first, is elected and appends two
+/// others.
 fn read_and_replaced(h: &mut History) {
     h.told(0, 0);
     h.write(&[1, 2, 3], 0, 0, &[1]);
@@ -263,13 +265,13 @@ fn read_and_replaced(h: &mut History) {
 }
 
 #[test]
-fn a_consumer_may_read_on_in_the_log_of_a_deposed_leader_and_must_be_told_before_it_reads_on_in_another() {
+fn a_consumer_needs_a_reset_before_it_continues_in_a_diverged_log() {
     let skips = |story: Story| where_unclean(Law::NoSilentSkip, story);
     let from_the_new: Story = |h| {
         read_and_replaced(h);
         h.poll_from(3, 2, &[5]);
     };
-    assert_eq!(skips(from_the_new), (true, 0), "4 is passed by");
+    assert_eq!(skips(from_the_new), (true, 0), "4 is skipped");
     let from_the_deposed: Story = |h| {
         read_and_replaced(h);
         h.send(6);
@@ -278,7 +280,7 @@ fn a_consumer_may_read_on_in_the_log_of_a_deposed_leader_and_must_be_told_before
         h.told(3, 1);
         h.poll_from(3, 1, &[4, 5]);
     };
-    assert_eq!(skips(from_the_deposed), (false, 0), "it is told before it reads from the other log");
+    assert_eq!(skips(from_the_deposed), (false, 0), "it resets before it reads from the other log");
     let without_a_word: Story = |h| {
         read_and_replaced(h);
         h.send(6);
@@ -287,21 +289,21 @@ fn a_consumer_may_read_on_in_the_log_of_a_deposed_leader_and_must_be_told_before
         h.write(&[3], 3, 2, &[7]);
         h.poll_from(3, 3, &[7]);
     };
-    assert_eq!(skips(without_a_word), (true, 0), "4 and 5 are passed by");
-    // The replica that served a record has cut it off since: the committed log still tells what stands before it.
+    assert_eq!(skips(without_a_word), (true, 0), "4 and 5 are skipped");
+    // The replica that served the record has since truncated it, so the committed log supplies its predecessor.
     let cut_off: Story = |h| {
         read_and_replaced(h);
         h.truncate(1, (2, 1), 2, TruncateReason::DivergingEpoch);
         h.poll_from(1, 2, &[5]);
     };
-    assert_eq!(skips(cut_off), (true, 0), "4 is passed by");
+    assert_eq!(skips(cut_off), (true, 0), "4 is skipped");
 }
 
 #[test]
 fn an_unclean_election_excuses_what_older_epochs_acknowledged_and_the_elected_leader_lacked() {
     assert_eq!(lost_writes(|h| acknowledged_late(h, false)), (false, 1), "by a deposed leader, half a second later");
     assert_eq!(lost_writes(|h| acknowledged_late(h, true)), (true, 0), "the elected leader had it");
-    // Where the logs part is told by who was elected, not by who begins late in an older epoch.
+    // The divergence offset comes from the elected leader, not from one that starts late in an older epoch.
     let stale_begins: Story = |h| {
         acknowledged_by_two(h);
         h.ok(2, Some(1));
@@ -315,7 +317,7 @@ fn an_unclean_election_excuses_what_older_epochs_acknowledged_and_the_elected_le
         h.poll(0, &[1, 4]);
     };
     assert_eq!(lost_writes(stale_begins), (false, 1), "a leader of an older epoch begins in between");
-    // What the elected leader acknowledges is promised.
+    // Records that the elected leader acknowledges are guaranteed.
     let by_the_new: Story = |h| {
         UNCLEAN_ELECTION(h);
         h.send(9);
@@ -328,7 +330,7 @@ fn an_unclean_election_excuses_what_older_epochs_acknowledged_and_the_elected_le
         h.poll(5, &[10]);
     };
     assert!(lost_writes(by_the_new).0, "acknowledged in the new epoch");
-    // So is what it acknowledges again.
+    // So are records that it acknowledges a second time.
     let by_both: Story = |h| {
         acknowledged_by_two(h);
         h.state(None, 1, &[1]);
@@ -348,7 +350,7 @@ fn an_unclean_election_excuses_what_older_epochs_acknowledged_and_the_elected_le
 }
 
 #[test]
-fn lossy_restarts_excuse_what_zookeeper_mode_does_not_promise() {
+fn lossy_restarts_excuse_what_zookeeper_mode_does_not_guarantee() {
     let lost = &[
         (Law::LostWrite, "KIP-966"),
         (Law::InconsistentOffsets, "KIP-966"),
@@ -379,7 +381,7 @@ fn lossy_restarts_excuse_what_zookeeper_mode_does_not_promise() {
         h.register(2);
         h.take_over(3, 2);
     };
-    let both = &[(Law::CandidateComplete, "overlapping"), (Law::UncleanExclusion, "overlapping")];
+    let both = &[(Law::CandidateComplete, "at the same time"), (Law::UncleanExclusion, "at the same time")];
     let together = Expect { broken: None, permitted: both };
     check("two at once", facts(), story, &together);
     check("two at once, three promised", MIN_ISR_3(), story, &broken);
@@ -407,9 +409,9 @@ fn only_lost_offsets_are_excused_and_only_until_they_are_back() {
     check("below what was lost", facts(), below, &expect);
 }
 
-/// Broker 3 holds record 2, which the ISR does not yet hold, loses it in a crash, and comes back with all that is committed. The
-/// leader in office counts on what it had heard before, unless broker 3 has `fetched` since: the crash took more then, and the
-/// leader has given it back what is committed.
+/// Broker 3 has the uncommitted record 2, loses it in a crash, and restarts with all committed records. The leader may
+/// rely on its earlier fetch offset unless broker 3 has `fetched` since. In that case the crash lost more, and broker 3
+/// has replicated the committed records again.
 fn commit_on_an_old_fetch(h: &mut History, fetched: bool) {
     h.write(&[1, 2, 3], 0, 0, &[1]);
     h.append(1, 1, 0, &[2]);
@@ -428,14 +430,14 @@ fn commit_on_an_old_fetch(h: &mut History, fetched: bool) {
 }
 
 #[test]
-fn a_leader_may_count_on_what_a_crash_has_taken_until_the_next_fetch() {
+fn a_leader_may_rely_on_a_crashed_followers_offset_until_its_next_fetch() {
     let silent = Expect { broken: None, permitted: &[] };
     check("before the next fetch", facts(), |h| commit_on_an_old_fetch(h, false), &silent);
     let broken = Expect { broken: Some(Law::WeakIsr), permitted: &[] };
     check("after it", facts(), |h| commit_on_an_old_fetch(h, true), &broken);
 }
 
-/// Broker 3 is gone for longer than any session; its leader takes it back into the ISR.
+/// Broker 3 is unregistered for longer than any session timeout, and the leader adds it back to the ISR.
 fn take_back(h: &mut History, told_before: bool) {
     let told = |h: &mut History| {
         let brokers = znode::brokers(&[1, 2]);
@@ -450,14 +452,14 @@ fn take_back(h: &mut History, told_before: bool) {
     }
     h.broker(1, Observation::IsrChange { partition: P, leader_epoch: 0, isr: znode::brokers(&[1, 2, 3]) });
     if !told_before {
-        // The write was under way.
+        // The write was already in flight.
         told(h);
     }
     h.state(Some(1), 0, &[1, 2, 3]);
 }
 
 #[test]
-fn a_leader_that_writes_the_isr_knows_what_it_has_been_told() {
+fn a_leader_that_writes_the_isr_is_checked_against_its_own_metadata() {
     let old = || Facts { isr_writers: vec![BrokerId(1)], ..facts() };
     let broken = Expect { broken: Some(Law::NoFencedInIsr), permitted: &[] };
     check("the controller decides", facts(), |h| take_back(h, false), &broken);
@@ -479,7 +481,7 @@ fn a_leader_that_writes_the_isr_knows_what_it_has_been_told() {
     };
     let excused_once = Expect { broken: Some(Law::NoFencedInIsr), permitted: permitted.permitted };
     check("gone again", old(), again, &excused_once);
-    // A leader that has begun a new life has not been told what the one before it was.
+    // A restarted leader does not have its previous incarnation's metadata.
     let reborn: Story = |h| {
         h.state(Some(1), 0, &[1, 2]);
         h.expire(3);
@@ -498,7 +500,7 @@ fn a_leader_that_writes_the_isr_knows_what_it_has_been_told() {
         h.state(Some(1), 0, &[1, 2, 3]);
     };
     check("told nothing", old(), untold, &broken);
-    // Whom another leader, or the controller, adds is another matter.
+    // The exception does not cover members added by another leader or by the controller.
     let elected: Story = |h| {
         h.state(Some(1), 0, &[1, 2]);
         h.expire(3);
@@ -509,9 +511,9 @@ fn a_leader_that_writes_the_isr_knows_what_it_has_been_told() {
 }
 
 #[test]
-fn a_known_breach_is_counted_and_does_not_hide_another() {
+fn a_known_violation_is_counted_and_does_not_hide_another() {
     let known = || Facts { known_breaches: vec![Law::NoFencedInIsr], ..facts() };
-    let permitted: &[_] = &[(Law::NoFencedInIsr, "known to be broken")];
+    let permitted: &[_] = &[(Law::NoFencedInIsr, "known violation")];
     check("known", known(), |h| take_back(h, true), &Expect { broken: None, permitted });
     let and_another: Story = |h| {
         take_back(h, true);
@@ -520,7 +522,8 @@ fn a_known_breach_is_counted_and_does_not_hide_another() {
     check("and another", known(), and_another, &Expect { broken: Some(Law::LeaderInIsr), permitted });
 }
 
-/// The session of broker 1, the last in the ISR, has ended and no controller has acted on it; it takes broker 2 in.
+/// The session of broker 1, the last ISR member, has expired, but no controller has reacted. It adds broker 2 to the
+/// ISR.
 fn take_in_while_gone(h: &mut History, told: bool) {
     h.broker(1, Observation::AliveServed { brokers: znode::brokers(&[1, 2, 3]) });
     h.state(Some(1), 0, &[1]);
@@ -533,9 +536,9 @@ fn take_in_while_gone(h: &mut History, told: bool) {
     h.state(Some(1), 0, &[1, 2]);
 }
 
-/// A new ZooKeeper leader gives every session its whole time again, that of a controller that has not heard yet included.
+/// A new ZooKeeper leader restarts every session timeout, including that of a stale controller.
 #[test]
-fn a_controller_may_not_have_heard_for_as_long_as_its_own_session_may_last() {
+fn a_controller_may_be_stale_for_up_to_its_own_session_timeout() {
     let story = |elected: bool, later: u64| {
         move |h: &mut History| {
             h.expire(3);
@@ -562,7 +565,7 @@ fn a_leader_that_writes_the_isr_is_in_it_though_its_session_has_ended() {
     let broken = Expect { broken: Some(Law::NoFencedInIsr), permitted: &[] };
     check("told", old(), |h| take_in_while_gone(h, true), &broken);
     check("the controller decides", facts(), |h| take_in_while_gone(h, false), &broken);
-    // What another leader leaves in is another matter.
+    // The exception does not cover members kept by another leader.
     let elected: Story = |h| {
         h.state(Some(1), 0, &[1]);
         h.expire(1);
@@ -573,7 +576,7 @@ fn a_leader_that_writes_the_isr_is_in_it_though_its_session_has_ended() {
 }
 
 #[test]
-fn retries_without_numbers_may_append_twice() {
+fn retries_without_idempotence_may_append_twice() {
     let facts = Facts { idempotence: false, ..facts() };
     let story: Story = |h| {
         h.write(&[1, 2, 3], 0, 0, &[1]);
@@ -584,7 +587,7 @@ fn retries_without_numbers_may_append_twice() {
     check("not idempotent", facts, story, &Expect { broken: None, permitted: &[(Law::Duplicate, "idempotence")] });
 }
 
-/// Server 1 comes back with an empty disk and helps server 2 to lead, whose log ends at `last`.
+/// Server 1 restarts with an empty disk and helps elect server 2, whose log ends at `last`.
 fn forget_after(h: &mut History, last: Zxid) {
     h.see(0, Observation::Down { lossy: true, cause: DownCause::DiskLost });
     h.see(0, Observation::Up);
@@ -592,7 +595,7 @@ fn forget_after(h: &mut History, last: Zxid) {
 }
 
 #[test]
-fn an_ensemble_that_forgets_excuses_what_rests_on_that_and_no_more() {
+fn lost_zookeeper_transactions_allow_only_violations_that_depend_on_them() {
     let state: Story = |h| h.state(Some(1), 0, &[1, 2, 3]);
     let ids: Story = |h| {
         h.transact(101, create(znode::PRODUCER_ID_BLOCK, "", false));
@@ -601,7 +604,7 @@ fn an_ensemble_that_forgets_excuses_what_rests_on_that_and_no_more() {
     let nobodys: Story = |h| {
         h.transact(101, create("/nobodys", "", false));
     };
-    // What is forgotten; whether that explains a loss in the partition, and a controller epoch that is used again.
+    // The lost transaction, and whether it allows a lost record and a reused controller epoch.
     for (forgotten, explains_loss, explains_epoch) in
         [(state, true, true), (ids, true, true), (controller, false, true), (nobodys, false, false)]
     {
@@ -616,12 +619,12 @@ fn an_ensemble_that_forgets_excuses_what_rests_on_that_and_no_more() {
         h.broker(2, Observation::ControllerBegin { epoch: 1 });
         let reports = h.judge.finish(h.now());
         let is_broken = |law: Law| {
-            let report = reports.iter().find(|report| report.law == law).expect("every law reports");
+            let report = reports.iter().find(|report| report.law == law).expect("every invariant has a report");
             matches!(report.outcome, Outcome::Broken(_))
         };
         assert_eq!(is_broken(Law::LostWrite), !explains_loss);
         assert_eq!(is_broken(Law::OnePerEpoch), !explains_epoch);
         assert!(!is_broken(Law::LeaderCompleteness), "the ensemble's own loss");
-        assert!(is_broken(Law::Phantom), "nobody sent record 4, whatever ZooKeeper remembers");
+        assert!(is_broken(Law::Phantom), "record 4 was never sent, regardless of ZooKeeper's state");
     }
 }

@@ -1,4 +1,4 @@
-//! Groups: process 7 is a member of the only group; its coordinators are brokers 1 and 2.
+//! Test histories for the group invariants. Process 7 is a member of the only group; brokers 1 and 2 coordinate it.
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ fn group() -> Group {
     Group("orders".into())
 }
 
-/// The facts of the other histories, and a group.
+/// Returns the standard test deployment with one group.
 pub(super) fn grouped() -> Facts {
     let group = GroupFacts {
         group: group(),
@@ -49,7 +49,7 @@ impl History {
         self.see(process, Observation::Commit { group: group(), generation, offsets: [(P, offset)].into() });
     }
 
-    /// A broker acknowledges a commit that stands at this offset of the offsets partition.
+    /// Observes a broker acknowledging a commit at this epoch and offset of the offsets partition.
     fn accept(&mut self, broker: u16, place: (i32, u64), offset: u64) {
         self.accept_in(1, broker, place, offset);
     }
@@ -74,7 +74,7 @@ impl History {
         self.broker(broker, Observation::OffsetsServed { partition: HOME, leader_epoch, group: group(), offsets });
     }
 
-    /// The clock of this broker keeps true time.
+    /// Observes a heartbeat at a broker with an accurate clock.
     fn heard(&mut self, broker: u16, generation: i32) {
         self.heard_at(broker, generation, self.now());
     }
@@ -91,7 +91,7 @@ impl History {
         self.broker(broker, Observation::MemberRemoved { group: group(), member: MEMBER, reason, clock });
     }
 
-    /// A broker hears of the member and removes it as silent `seconds` later, `ms` later by its own clock.
+    /// Observes a heartbeat, and the member's expiry `seconds` later (`ms` later on the broker's clock).
     fn silent(&mut self, broker: u16, seconds: u64, ms: u64) {
         let clock = Instant::ZERO + Span::from_secs(1_000);
         self.heard_at(broker, 1, clock);
@@ -99,7 +99,7 @@ impl History {
         self.removed_at(broker, RemovalReason::SessionTimeout, clock + Span::from_ms(ms));
     }
 
-    /// The member asks for a commit and gets no answer, then for more, one record further each time.
+    /// Observes an unanswered commit, followed by `more` others, each one offset higher.
     fn ask_in_vain(&mut self, offset: u64, more: u64) {
         (offset..=offset + more).for_each(|offset| self.ask_commit(offset));
     }
@@ -113,7 +113,7 @@ impl History {
     }
 }
 
-/// Safety laws, each with a history that breaks it and one that comes as close as is allowed.
+/// Safety invariants, each with a violating history and a similar legal one.
 pub(super) const STORIES: &[(Law, Story, Story)] = &[
     (
         Law::CommitDurable,
@@ -127,7 +127,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
             h.accept(1, (1, 1), 5);
             h.serve_offsets(2, 2, Some(3));
         },
-        // A commit that nobody was told of may have been written, and a deposed coordinator remembers what it remembers.
+        // An unacknowledged commit may have been written, and a deposed coordinator may be stale.
         |h| {
             h.subscribe();
             h.told(0, 9);
@@ -153,7 +153,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         |h| h.serve_offsets(1, 1, None),
     ),
     (
-        // However much is asked for later: what stands before an acknowledged commit never comes back.
+        // A commit older than an acknowledged one is never served, however many commits follow.
         Law::CommitDurable,
         |h| {
             h.subscribe();
@@ -164,7 +164,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
             h.ask_in_vain(7, 500);
             h.serve_offsets(2, 2, Some(5));
         },
-        // And what may stand behind it is not forgotten.
+        // Any of the later commits may be served.
         |h| {
             h.subscribe();
             h.told(0, 9_999);
@@ -177,7 +177,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        // Asked for once and acknowledged: it stands before what another member had acknowledged afterwards.
+        // Sent once and acknowledged, so it precedes another member's later commit.
         Law::CommitDurable,
         |h| {
             h.subscribe();
@@ -188,7 +188,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
             h.accept(1, (1, 1), 4);
             h.serve_offsets(1, 1, Some(5));
         },
-        // Asked for twice and acknowledged once.
+        // Sent twice and acknowledged once.
         |h| {
             h.subscribe();
             h.told(0, 9);
@@ -201,7 +201,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        // Nothing of an older generation is written behind a commit of a newer one.
+        // A commit of an older generation is never written after one of a newer generation.
         Law::CommitDurable,
         |h| {
             h.subscribe();
@@ -226,7 +226,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
             h.group_state(1, GroupState::Stable, 2);
             h.heard(1, 1);
         },
-        // Another coordinator may not have come that far.
+        // Another coordinator may still be in the older generation.
         |h| {
             h.group_state(1, GroupState::Stable, 2);
             h.heard(1, 2);
@@ -241,7 +241,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
             h.removed(1, RemovalReason::Left);
             h.heard(1, 2);
         },
-        // The removal was in memory alone.
+        // The removal was never persisted.
         |h| {
             h.group_state(1, GroupState::Stable, 2);
             h.removed(1, RemovalReason::Left);
@@ -292,7 +292,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        // It comes back to a group that has gone on: nothing that it was told explains where it begins.
+        // The member rejoins and starts beyond the committed offset that it fetched.
         Law::NoSilentSkip,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
@@ -339,10 +339,10 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        // A slow clock excuses nobody who acts before it says so.
+        // The timeout must have elapsed on the coordinator's clock, even if that is slow.
         Law::MemberFencing,
         |h| h.silent(1, 46, 44_999),
-        // A heartbeat expires by the clock of the coordinator, whose milliseconds are whole ones.
+        // Sessions expire by the coordinator's clock, in whole milliseconds.
         |h| {
             h.silent(1, 44, 45_000);
             h.silent(2, 30, 45_000);
@@ -371,14 +371,14 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
 ];
 
 #[test]
-fn each_law_of_groups_fires_on_its_breach_and_only_there() {
+fn each_group_invariant_fails_only_on_its_own_violation() {
     for (law, bad, good) in STORIES {
         check(&format!("{law} planted"), grouped(), bad, &Expect { broken: Some(*law), permitted: &[] });
         check(&format!("{law} sound"), grouped(), good, &Expect { broken: None, permitted: &[] });
     }
 }
 
-/// Process 7 loses its partition to process 6 and reads on, as long as said.
+/// Process 7 loses its partition to process 6 and keeps reading for `seconds`.
 fn overlap(h: &mut History, seconds: u64) {
     h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
     h.subscribe();
@@ -391,7 +391,7 @@ fn overlap(h: &mut History, seconds: u64) {
 
 #[test]
 fn a_long_overlap_is_reported_and_no_failure() {
-    let permitted: &[_] = &[(Law::OverlapBound, "went on with a partition")];
+    let permitted: &[_] = &[(Law::OverlapBound, "kept processing a reassigned partition")];
     check("long", grouped(), |h| overlap(h, 46), &Expect { broken: None, permitted });
     check("short", grouped(), |h| overlap(h, 44), &Expect { broken: None, permitted: &[] });
 }
@@ -410,25 +410,21 @@ fn healed() -> History {
     history
 }
 
-/// Each liveness law with a story that leaves it unmet after the quiet point, and words of its wait.
+/// Each liveness invariant, with a history that leaves it unmet after the faults end and part of its message.
 const WAITS: &[(Law, Story, &str)] = &[
-    (Law::GroupStable, |h| h.group_state(1, GroupState::PreparingRebalance, 1), "waits in PreparingRebalance"),
-    (
-        Law::GroupStable,
-        |h| h.group_state(2, GroupState::Stable, 2),
-        "waits for its share of group orders, generation 2",
-    ),
+    (Law::GroupStable, |h| h.group_state(1, GroupState::PreparingRebalance, 1), "is in state PreparingRebalance"),
+    (Law::GroupStable, |h| h.group_state(2, GroupState::Stable, 2), "has no assignment in group orders, generation 2"),
     (
         Law::GroupStable,
         |h| {
             h.group_state(1, GroupState::Stable, 2);
             h.see(7, Observation::Assigned { group: group(), member: MEMBER, generation: 2, partitions: [].into() });
         },
-        "topic-0-0 waits for a member",
+        "topic-0-0 is not assigned to any member",
     ),
 ];
 
-/// The laws whose histories stand below.
+/// The liveness invariants tested below.
 pub(super) const LIVENESS: &[Law] = &[Law::GroupStable, Law::Consume];
 
 #[test]
@@ -446,7 +442,7 @@ fn groups_are_waited_for() {
         assert_eq!(unmet.iter().map(|unmet| unmet.law).collect::<Vec<_>>(), [*law], "{unmet:#?}");
         assert!(unmet[0].what.contains(words), "{unmet:#?}");
     }
-    // A coordinator that was deposed and does not know removes its members; they are with the new one.
+    // A deposed coordinator that does not know it yet expires members that have moved to the new one.
     let mut history = healed();
     history.loaded(1, 3);
     history.loaded(2, 4);
@@ -456,7 +452,7 @@ fn groups_are_waited_for() {
     history.group_state(2, GroupState::Empty, 2);
     let unmet = history.judge.unmet(history.now());
     assert_eq!(unmet.iter().map(|unmet| unmet.law).collect::<Vec<_>>(), [Law::GroupStable], "{unmet:#?}");
-    // What a coordinator said of the group is void when another takes over who does not know it, or nobody does.
+    // A coordinator's group state is void once it unloads, goes down, or is replaced by one without the group.
     for lost in
         [|h: &mut History| h.loaded(2, 4), |h: &mut History| h.unloaded(1, 3), |h: &mut History| h.down(1, false)]
     {
@@ -466,13 +462,13 @@ fn groups_are_waited_for() {
         assert_eq!(history.judge.unmet(history.now()), []);
         lost(&mut history);
         let unmet = history.judge.unmet(history.now());
-        assert!(unmet.iter().any(|unmet| unmet.what.contains("waits for a coordinator")), "{unmet:#?}");
+        assert!(unmet.iter().any(|unmet| unmet.what.contains("has no coordinator")), "{unmet:#?}");
         history.loaded(2, 4);
         history.group_state(2, GroupState::Stable, 1);
         let unmet = history.judge.unmet(history.now());
         assert!(unmet.iter().all(|unmet| unmet.law != Law::GroupStable), "{unmet:#?}");
     }
-    // One that led all the time, and was told of a newer epoch after somebody else's, has not loaded anything anew.
+    // A broker that never stepped down does not reload when it gets a newer epoch after another broker's.
     let mut history = healed();
     history.loaded(1, 3);
     history.group_state(1, GroupState::Stable, 1);
@@ -480,12 +476,12 @@ fn groups_are_waited_for() {
     history.group_state(2, GroupState::Empty, 1);
     history.down(2, false);
     let waits = |history: &mut History| {
-        history.judge.unmet(history.now()).iter().any(|unmet| unmet.what.contains("waits for a coordinator"))
+        history.judge.unmet(history.now()).iter().any(|unmet| unmet.what.contains("has no coordinator"))
     };
     assert!(waits(&mut history), "broker 1 is deposed");
     history.broker(1, Observation::LeaderBegin { partition: HOME, leader_epoch: 5, leo: 0 });
     assert!(!waits(&mut history));
-    // One that was told to go on leading while it read has read for the newer epoch as well, unless another led in between.
+    // A load also covers an epoch that began while it ran, unless another broker led in between.
     for (reigns, is_stable) in [(&[(1, 3), (1, 4)][..], true), (&[(1, 3), (2, 4), (1, 5)], false)] {
         let mut history = healed();
         for (broker, leader_epoch) in reigns {
@@ -495,7 +491,7 @@ fn groups_are_waited_for() {
         history.group_state(1, GroupState::Stable, 1);
         assert_eq!(waits(&mut history), !is_stable, "{reigns:?}");
     }
-    // What was acknowledged before the quiet phase is to be read; what came later is not waited for.
+    // Only records acknowledged before the recovery phase must be read.
     let mut history = History::started(grouped());
     history.write(&[1, 2, 3], 0, 0, &[1]);
     history.group_state(1, GroupState::Stable, 1);
@@ -507,8 +503,9 @@ fn groups_are_waited_for() {
     assert_eq!(unmet.iter().map(|unmet| unmet.law).collect::<Vec<_>>(), [Law::Consume], "{unmet:#?}");
 }
 
-/// Whether handing a partition out twice in a generation is a breach, or how often it is permitted, where the last replica of the
-/// offsets partition lost its second record with the power. The generation was told after so many records of that partition.
+/// Assigns a partition twice in one generation, after the last replica of the offsets partition lost its second record
+/// in a power failure. The generation was first seen after `after_records` records. Returns whether that is a
+/// violation, and the number of allowed violations.
 fn handed_out_again(after_records: usize) -> (bool, u64) {
     let partitions = vec![PartitionFacts { partition: HOME, replication_factor: 3 }];
     let mut h = History::started(Facts { partitions, ..grouped() });
@@ -541,5 +538,5 @@ fn handed_out_again(after_records: usize) -> (bool, u64) {
 #[test]
 fn a_generation_whose_record_was_lost_is_counted_again() {
     assert_eq!(handed_out_again(2), (false, 1), "its record is lost");
-    assert_eq!(handed_out_again(1), (true, 0), "its record stands before what was lost");
+    assert_eq!(handed_out_again(1), (true, 0), "its record precedes the lost one");
 }

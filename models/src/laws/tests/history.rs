@@ -1,4 +1,4 @@
-//! A small builder of histories.
+//! Builder of test histories.
 
 use std::sync::Arc;
 
@@ -14,7 +14,7 @@ use crate::observation::{
 use crate::time::{Instant, Span};
 use crate::zk::protocol::{Txn, TxnBody};
 
-/// The partition of all histories, unless their facts name another.
+/// The default partition of test histories.
 pub(crate) const P: TopicPartition = TopicPartition { topic: Topic(0), partition: 0 };
 
 /// Three servers (processes 0 to 2), three brokers 1 to 3 (processes 3 to 5), a producer (6) and a consumer (7); one
@@ -51,9 +51,9 @@ pub(crate) fn facts() -> Facts {
     }
 }
 
-/// A history in the making: each call adds observations, a millisecond apart.
+/// A history under construction. Each call adds observations, one millisecond apart.
 pub(crate) struct History {
-    /// The partition that everything is about.
+    /// The partition under test.
     partition: TopicPartition,
     pub(crate) judge: Judge,
     now: Instant,
@@ -111,7 +111,7 @@ impl History {
         self.see(2 + broker, what);
     }
 
-    /// What is added by `story` happens at one moment.
+    /// Adds all of the closure's observations at the same instant.
     pub(crate) fn at_once(&mut self, story: impl FnOnce(&mut Self)) {
         self.now += Span::from_ms(1);
         self.stands = true;
@@ -144,7 +144,7 @@ impl History {
         self.zxid
     }
 
-    /// The next transaction, not observed by anybody yet.
+    /// Proposes the next transaction; no server has applied it yet.
     pub(crate) fn propose(&mut self, session: u64, body: TxnBody) -> Arc<Txn> {
         self.zxid = self.zxid.next();
         let txn = Txn { zxid: self.zxid, session: SessionId(session), time: self.now, body };
@@ -162,7 +162,7 @@ impl History {
         self.see(2, Observation::ZkCommit { zxid: txn.zxid, epoch: txn.zxid.epoch() });
     }
 
-    /// A transaction is committed and applied by everybody.
+    /// Commits a transaction and applies it on every server.
     pub(crate) fn transact(&mut self, session: u64, body: TxnBody) -> Zxid {
         let txn = self.propose(session, body);
         self.commit(&txn);
@@ -171,7 +171,7 @@ impl History {
         txn.zxid
     }
 
-    /// Later transactions follow on this one.
+    /// Makes this transaction the base for later ones.
     pub(crate) fn settle(&mut self, txn: &Txn) {
         self.digest = self.digest.wrapping_mul(31).wrapping_add(txn.zxid.0);
         self.settled.push((txn.zxid, self.digest));
@@ -193,7 +193,7 @@ impl History {
         self.broker(broker, Observation::Registered { broker: BrokerId(broker.into()), broker_epoch: zxid.0 as i64 });
     }
 
-    /// Deletes a node of an earlier life, if there is one.
+    /// Deletes the znode of an earlier incarnation, if there is one.
     fn forget(&mut self, path: &Arc<str>) {
         if let Some(index) = self.nodes.iter().position(|node| node == path) {
             self.nodes.remove(index);
@@ -224,7 +224,7 @@ impl History {
         self.broker(broker, Observation::ControllerBegin { epoch });
     }
 
-    /// Another broker becomes controller and lets every stored state stand.
+    /// Elects another controller, which leaves every stored state unchanged.
     pub(crate) fn take_over(&mut self, broker: u16, epoch: i32) {
         self.elect_controller(broker, epoch);
         self.broker(broker, Observation::ControllerReady { epoch });
@@ -236,7 +236,7 @@ impl History {
         (1..=3).for_each(|broker| self.serve(broker, leader, epoch, isr));
     }
 
-    /// A broker is told the state that was stored last.
+    /// Observes a broker serving the last stored state.
     pub(crate) fn serve(&mut self, broker: u16, leader: Option<i32>, leader_epoch: i32, isr: &[i32]) {
         let (leader, isr, partition_epoch) = (leader.map(BrokerId), znode::brokers(isr), self.state_version);
         let state = ServedState { partition: self.partition, leader, leader_epoch, isr, partition_epoch };
@@ -265,7 +265,8 @@ impl History {
         );
     }
 
-    /// Broker 2 is sent a request. Controller epochs: named and known; broker epochs the same, against its present one.
+    /// Observes a request to broker 2. Each pair is the epoch in the request and the one that the broker knows. Broker
+    /// epochs are relative to its current one.
     pub(crate) fn request(&mut self, epochs: (i32, i32), broker_epochs: (i64, i64), applied: bool) {
         let present = |epoch: i64| if epoch == UNCHECKED { epoch } else { self.epochs[2] + epoch };
         let what = Observation::ControlRequest {
@@ -286,7 +287,7 @@ impl History {
         self.broker(broker, Observation::LeaderBegin { partition: self.partition, leader_epoch, leo });
     }
 
-    /// A leader knows or asks for an ISR.
+    /// Observes a leader's local and maximal ISR.
     pub(crate) fn isr(&mut self, broker: u16, leader_epoch: i32, isr: &[i32], maximal_isr: &[i32]) {
         let (isr, maximal_isr) = (znode::brokers(isr), znode::brokers(maximal_isr));
         let partition_epoch = self.state_version;
@@ -296,7 +297,7 @@ impl History {
         );
     }
 
-    /// A broker hears that it does not lead, if it holds itself for the leader of another epoch.
+    /// Makes a broker step down if it leads in an epoch other than `unless`.
     fn step_down(&mut self, broker: u16, unless: Option<i32>) {
         let leads = &mut self.leads[usize::from(broker)];
         if let Some(leader_epoch) = leads.filter(|_| *leads != unless) {
@@ -412,7 +413,7 @@ impl History {
         self.see(7, Observation::Poll { partition: self.partition, base_offset, values, replica: BrokerId(broker) });
     }
 
-    /// The consumer is told that its position is reset.
+    /// Observes a reset of the consumer's position.
     pub(crate) fn told(&mut self, from: u64, to: u64) {
         self.see(7, Observation::PositionReset { partition: self.partition, from, to });
     }

@@ -1,4 +1,4 @@
-//! Liveness conditions are met by a healed cluster; each is unmet alone when its own part is missing.
+//! A healed cluster meets all liveness conditions, and each condition can be unmet on its own.
 
 use crate::id::{FaultId, ValueId, Zxid};
 use crate::kafka::config::Acks;
@@ -9,10 +9,10 @@ use crate::laws::{Facts, Law, Outcome};
 use crate::observation::{DownCause, FaultScope, Observation, TruncateReason, ZkRole};
 use crate::time::Span;
 
-/// Each liveness law with a story that leaves it unmet after the quiet point, and words of its wait.
+/// Each liveness invariant, with a history that leaves it unmet after the faults end and part of its message.
 const STORIES: &[(Law, Story, &str)] = &[
-    (Law::OneController, |h| h.broker(1, Observation::ActiveController { active: false }), "waits for an active"),
-    (Law::OneController, |h| h.broker(2, Observation::ActiveController { active: true }), "all hold themselves"),
+    (Law::OneController, |h| h.broker(1, Observation::ActiveController { active: false }), "no active controller"),
+    (Law::OneController, |h| h.broker(2, Observation::ActiveController { active: true }), "all claim to be"),
     (
         Law::OneController,
         |h| {
@@ -24,22 +24,22 @@ const STORIES: &[(Law, Story, &str)] = &[
     (
         Law::OneController,
         |h| {
-            // It resigned, and took its own id in `/controller` for an election.
+            // It resigned, then mistook its own id in `/controller` for an election win.
             h.broker(1, Observation::ActiveController { active: false });
             h.broker(1, Observation::ActiveController { active: true });
         },
-        "was not elected",
+        "was never elected",
     ),
     (
         Law::OneController,
         |h| {
-            // Another one than the one that has acted.
+            // Not the controller that has acted.
             h.broker(1, Observation::ActiveController { active: false });
             h.elect_controller(2, 2);
         },
         "has not acted",
     ),
-    (Law::AllRegistered, |h| h.expire(2), "its node is missing"),
+    (Law::AllRegistered, |h| h.expire(2), "has no registration"),
     (
         Law::AllRegistered,
         |h| {
@@ -47,17 +47,17 @@ const STORIES: &[(Law, Story, &str)] = &[
             h.broker(3, Observation::Up);
             h.serve(3, Some(1), 0, &[1, 2, 3]);
         },
-        "has not been told so",
+        "has not learned yet",
     ),
     (Law::IsrFull, |h| h.state(Some(1), 0, &[1, 2]), "topic-0-0 (and 0 more)"),
-    (Law::MetadataConverges, |h| h.store(Some(1), 0, &[1, 2, 3]), "broker 1 waits to hear of topic-0-0"),
+    (Law::MetadataConverges, |h| h.store(Some(1), 0, &[1, 2, 3]), "broker 1 has stale metadata for topic-0-0"),
     (
         Law::MetadataConverges,
         |h| {
             h.store(Some(1), 0, &[1, 2, 3]);
             (1..=3).for_each(|broker| h.serve(broker, Some(1), 0, &[1, 2]));
         },
-        "stored is version",
+        "but version",
     ),
     (
         Law::OneActingLeader,
@@ -65,10 +65,10 @@ const STORIES: &[(Law, Story, &str)] = &[
             h.begin(2, 1);
             h.state(Some(2), 1, &[1, 2, 3]);
         },
-        "broker 1 has yet to hear",
+        "broker 1 is deposed",
     ),
-    (Law::NoOffline, |h| h.state(None, 1, &[1, 2, 3]), "topic-0-0 waits for a leader that acts"),
-    // Named, but it does not act.
+    (Law::NoOffline, |h| h.state(None, 1, &[1, 2, 3]), "topic-0-0 has no active leader"),
+    // The stored leader has not taken over.
     (Law::NoOffline, |h| h.state(Some(2), 1, &[1, 2, 3]), "stored leader 2"),
     (
         Law::IsrChangeResolved,
@@ -77,21 +77,21 @@ const STORIES: &[(Law, Story, &str)] = &[
             h.broker(1, Observation::IsrChange { partition: super::P, leader_epoch: 0, isr });
             h.pass(11);
         },
-        "broker 1 waits for the controller's answer",
+        "broker 1 is waiting for the controller's response",
     ),
     (
         Law::FullyReplicated,
         |h| {
             h.truncate(3, (1, 0), 0, TruncateReason::Recovery);
         },
-        "broker 3 waits for the records of topic-0-0 from offset 0",
+        "broker 3 lacks the records of topic-0-0 from offset 0",
     ),
-    (Law::Produce, |h| h.pass(16), "acknowledgement of topic-0-0"),
-    (Law::ZkQuorum, |h| h.role(2, ZkRole::Looking, 1, Zxid::ZERO), "server 2 waits"),
+    (Law::Produce, |h| h.pass(16), "acknowledgement from topic-0-0"),
+    (Law::ZkQuorum, |h| h.role(2, ZkRole::Looking, 1, Zxid::ZERO), "server 2 is not serving"),
     (Law::ZkQuorum, |h| h.role(1, ZkRole::Leading, 2, Zxid::new(1, 99)), "it is following in epoch 1"),
 ];
 
-/// The laws that are planted here.
+/// Returns the invariants that this file violates on purpose.
 pub(super) fn planted() -> Vec<Law> {
     STORIES.iter().map(|(law, ..)| *law).chain(CALM.iter().map(|(law, ..)| *law)).collect()
 }
@@ -106,7 +106,7 @@ fn healed() -> History {
 }
 
 #[test]
-fn the_silence_of_producers_that_have_stopped_is_no_waiting() {
+fn no_acknowledgements_are_expected_after_the_producers_stop() {
     for stopped in [false, true] {
         let mut history = healed();
         if stopped {
@@ -139,7 +139,7 @@ fn each_liveness_law_waits_for_its_own_condition() {
 }
 
 #[test]
-fn a_run_that_breaks_off_before_the_deadline_breaks_no_liveness_law() {
+fn a_run_aborted_before_the_deadline_violates_no_liveness_invariant() {
     for (law, story, _) in STORIES {
         let mut history = healed();
         story(&mut history);
@@ -151,7 +151,7 @@ fn a_run_that_breaks_off_before_the_deadline_breaks_no_liveness_law() {
     }
 }
 
-/// Long after the last fault: a law, what must not happen any more, and what may.
+/// Each invariant, with an event that is forbidden long after the last fault and one that is allowed.
 const CALM: &[(Law, Story, Story)] = &[
     (Law::NoChurn, |h| h.elect_controller(2, 2), |_| {}),
     (Law::NoChurn, |h| h.zk_leader(2, 2, Zxid::new(1, 99)), |h| h.state(Some(1), 0, &[1, 2])),
@@ -167,7 +167,7 @@ const CALM: &[(Law, Story, Story)] = &[
 ];
 
 #[test]
-fn after_the_deadline_nothing_may_stir() {
+fn elections_and_fencing_after_the_deadline_are_violations() {
     for (law, bad, good) in CALM {
         for (story, stirs) in [(bad, true), (good, false)] {
             let mut history = healed();
@@ -179,7 +179,7 @@ fn after_the_deadline_nothing_may_stir() {
             assert_eq!(matches!(outcome, Outcome::Broken(_)), stirs, "{law}: {outcome:?}");
             assert_eq!(*outcome == Outcome::Held, !stirs, "{law}: {outcome:?}");
         }
-        // In good time before the deadline the same is nobody's business.
+        // The same event is allowed before the deadline.
         let mut history = healed();
         bad(&mut history);
         assert_eq!(history.judge.finish(history.now())[*law as usize].outcome, Outcome::NotExercised);
@@ -187,7 +187,7 @@ fn after_the_deadline_nothing_may_stir() {
 }
 
 #[test]
-fn waits_are_measured_from_the_quiet_point() {
+fn waits_are_measured_from_the_end_of_the_last_fault() {
     let mut history = History::started(facts());
     history.state(Some(1), 0, &[1, 2]);
     history.pass(100);
@@ -204,7 +204,7 @@ fn waits_are_measured_from_the_quiet_point() {
 }
 
 #[test]
-fn a_server_that_nobody_wants_back_is_not_waited_for() {
+fn a_server_that_should_stay_down_is_not_waited_for() {
     let mut wanted = facts();
     wanted.processes[5].wanted = false;
     let mut history = History::started(wanted);
@@ -216,7 +216,7 @@ fn a_server_that_nobody_wants_back_is_not_waited_for() {
 }
 
 #[test]
-fn writes_that_nobody_answers_are_not_waited_for() {
+fn writes_with_acks_0_are_not_waited_for() {
     let mut history = History::started(Facts { acks: Acks::None, idempotence: false, ..facts() });
     history.quiet();
     history.state(Some(1), 0, &[1, 2, 3]);
@@ -226,7 +226,7 @@ fn writes_that_nobody_answers_are_not_waited_for() {
 }
 
 #[test]
-fn where_nobody_sends_nothing_has_to_be_acknowledged() {
+fn no_acknowledgements_are_expected_without_producers() {
     let mut history = History::started(Facts { produce_interval: None, ..facts() });
     history.quiet();
     history.pass(1_000);
@@ -236,7 +236,7 @@ fn where_nobody_sends_nothing_has_to_be_acknowledged() {
 }
 
 #[test]
-fn a_partition_whose_turn_comes_rarely_is_given_the_time_for_it() {
+fn the_acknowledgement_limit_scales_with_the_send_interval() {
     let waits = |seconds: u64| {
         let mut history = History::started(Facts { produce_interval: Some(Span::from_secs(100)), ..facts() });
         history.quiet();
@@ -247,7 +247,7 @@ fn a_partition_whose_turn_comes_rarely_is_given_the_time_for_it() {
 }
 
 #[test]
-fn a_producer_that_is_shut_out_waits_while_others_are_served() {
+fn a_failing_producer_is_reported_while_others_succeed() {
     let mut history = healed();
     let send = |value| {
         let (partition, value) = (super::P, ValueId(value));
@@ -261,13 +261,13 @@ fn a_producer_that_is_shut_out_waits_while_others_are_served() {
         history.judge.unmet(history.now()).into_iter().map(|unmet| unmet.what).collect::<Vec<_>>()
     };
     history.see(7, send(90));
-    assert_eq!(waits(&mut history), [""; 0], "nothing was given up");
+    assert_eq!(waits(&mut history), [""; 0], "no send has failed");
     let error = ErrorCode::RequestTimedOut;
     history.see(7, Observation::SendUnknown { partition: super::P, value: ValueId(90), error });
     assert_eq!(waits(&mut history), [""; 0], "nothing was sent since");
     history.see(7, send(91));
     let told = waits(&mut history);
-    assert!(told.len() == 1 && told[0].contains("waits for an acknowledgement of topic-0-0"), "{told:?}");
+    assert!(told.len() == 1 && told[0].contains("is waiting for an acknowledgement from topic-0-0"), "{told:?}");
     history.see(7, Observation::Down { lossy: false, cause: DownCause::Killed });
     assert_eq!(waits(&mut history), [""; 0], "it is gone");
 }

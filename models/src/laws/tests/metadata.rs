@@ -1,4 +1,4 @@
-//! Histories of the controller, the store, and what brokers make of them.
+//! Test histories for the controller and metadata invariants.
 
 use crate::id::BrokerId;
 use crate::kafka::znode;
@@ -22,7 +22,7 @@ fn load(h: &mut History, epoch: i32, partition_epoch: i32) {
 
 pub(super) const STORIES: &[Planted] = &[
     (
-        // Restarted and not told of its registration, it takes what was meant for its earlier life.
+        // After a restart, and before it learns its new epoch, it applies a request for its previous incarnation.
         Law::BrokerEpoch,
         |h| {
             h.down(2, false);
@@ -79,7 +79,7 @@ pub(super) const STORIES: &[Planted] = &[
             ask(h, 0, &[1, 2]);
             answer(h, &[1, 2, 3], None);
             ask(h, 0, &[1, 2]);
-            // A new epoch makes an end of it.
+            // A new epoch ends the pending change.
             h.begin(1, 1);
             ask(h, 1, &[1, 3]);
         },
@@ -104,7 +104,7 @@ pub(super) const STORIES: &[Planted] = &[
             h.elect_controller(2, 2);
             load(h, 2, 0);
         },
-        // What is stored after the election may be known or not.
+        // The controller may or may not load states stored after its election.
         |h| {
             h.elect_controller(2, 2);
             h.state(Some(1), 0, &[1, 2]);

@@ -1,4 +1,4 @@
-//! Planted histories of a mirror: each law breaks on one, and holds on the nearest that is right.
+//! Test histories for the mirroring invariants: for each, one that violates it and a similar legal one.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ const PRODUCER: ProcessId = ProcessId(7);
 const WORKER: ProcessId = ProcessId(9);
 const READER: ProcessId = ProcessId(11);
 
-/// The laws that this file breaks.
+/// The invariants that this file violates on purpose.
 pub(super) const PLANTED: &[Law] = &[
     Law::LagBounded,
     Law::MirrorNoLoss,
@@ -30,7 +30,7 @@ pub(super) const PLANTED: &[Law] = &[
 struct Mirror {
     judge: MirrorJudge,
     now: Instant,
-    /// Where the next copy stands.
+    /// End offset of the remote partition.
     end: u64,
 }
 
@@ -81,7 +81,7 @@ impl Mirror {
         self.judge.observe_worker(&seen);
     }
 
-    /// The worker reads a run of records, and the target acknowledges these of them, in this order.
+    /// The worker reads the offsets in `read`, and the target acknowledges those in `written`, in that order.
     fn copies(&mut self, read: std::ops::Range<u64>, written: &[u64]) {
         let values: Arc<[ValueId]> = read.clone().map(value).collect();
         let poll = Observation::Poll { partition: FROM, base_offset: read.start, values, replica: BrokerId(1) };
@@ -94,7 +94,7 @@ impl Mirror {
         }
     }
 
-    /// A coordinator tells where a group is at the source.
+    /// A coordinator serves the group's committed offset at the source.
     fn tells(&mut self, upstream: u64) {
         let what = Observation::OffsetsServed {
             partition: FROM,
@@ -106,7 +106,7 @@ impl Mirror {
         self.judge.observe_source(&seen);
     }
 
-    /// A group has read the source up to there.
+    /// The group commits `upstream` at the source.
     fn commits(&mut self, upstream: u64) {
         let what = Observation::CommitAccepted {
             partition: FROM,
@@ -121,7 +121,7 @@ impl Mirror {
         self.judge.observe_source(&seen);
     }
 
-    /// A group that has read the source up to `upstream` would go on at `downstream`.
+    /// The worker writes a checkpoint that translates `upstream` to `downstream`.
     fn checkpoint(&mut self, upstream: u64, downstream: u64) {
         let what =
             Observation::MirrorCheckpoint { group: Group("orders".into()), partition: FROM, upstream, downstream };
@@ -129,7 +129,7 @@ impl Mirror {
         self.judge.observe_worker(&seen);
     }
 
-    /// The mirror moves the group at the target, and a consumer there begins to read the copy.
+    /// The mirror syncs the group's offset, and a consumer at the target starts reading the remote topic.
     fn fails_over(&mut self, downstream: u64) {
         let group = Group("orders".into());
         let synced = self.seen(WORKER, Observation::MirrorGroupSynced { group: group.clone(), refused: false });
@@ -142,7 +142,7 @@ impl Mirror {
         self.judge.observe_reader(&seen);
     }
 
-    /// What was broken, and the figures.
+    /// Returns the violated invariants and the metrics.
     fn finish(mut self, early: bool) -> (Vec<Law>, MirrorFigures) {
         self.judge.quiet_begins(self.now);
         let (reports, figures) = self.judge.finish(self.now, early);
@@ -165,12 +165,12 @@ fn ok(partition: TopicPartition, record: u64, offset: u64) -> Observation {
 }
 
 #[test]
-fn a_mirror_that_copies_everything_in_order_breaks_nothing() {
+fn a_mirror_that_copies_everything_in_order_violates_nothing() {
     let mut mirror = Mirror::new();
     mirror.acknowledged(0..5);
     mirror.copies(0..5, &[0, 1, 2, 3, 4]);
     mirror.pass(40);
-    // The worker dies; the position was stored at 2, so 3 and 4 come again.
+    // The worker dies after committing offset 2, so 3 and 4 are mirrored again.
     mirror.begins(Some(2));
     mirror.acknowledged(5..7);
     mirror.copies(3..7, &[3, 4, 5, 6]);
@@ -194,12 +194,12 @@ fn a_record_that_is_left_out_is_lost_and_one_that_comes_late_is_out_of_order() {
 }
 
 #[test]
-fn what_the_source_itself_has_lost_or_deleted_is_not_asked_for() {
+fn records_that_the_source_lost_or_deleted_are_not_required() {
     let mut mirror = Mirror::new();
     mirror.acknowledged(0..6);
     let start = mirror.seen(PRODUCER, Observation::LogStart { partition: FROM, log_start: 2 });
     mirror.judge.observe_source(&start);
-    // Where record 3 was acknowledged stands another one.
+    // Another record replaces the one acknowledged at offset 3.
     let other = mirror.seen(PRODUCER, ok(FROM, 99, 3));
     mirror.judge.observe_source(&other);
     mirror.copies(2..6, &[2, 3, 4, 5]);
@@ -207,7 +207,7 @@ fn what_the_source_itself_has_lost_or_deleted_is_not_asked_for() {
 }
 
 #[test]
-fn a_worker_that_copies_what_it_knows_to_be_there_breaks_the_bound_on_duplicates() {
+fn mirroring_records_below_the_committed_offset_violates_the_duplicate_bound() {
     let mut mirror = Mirror::new();
     mirror.acknowledged(0..5);
     mirror.copies(0..5, &[0, 1, 2, 3, 4]);
@@ -244,7 +244,8 @@ fn a_mirror_catches_up_when_the_faults_are_over() {
     assert_eq!(mirror.finish(false).0, []);
 }
 
-/// What a checkpoint breaks if its group stays where it is, after a hundred records were copied and the mirror has been well for a while.
+/// Returns the invariants that these checkpoints violate, after 100 records were mirrored and the mirror has been idle
+/// for a while.
 fn broken_by(checkpoints: &[(u64, u64)]) -> Vec<Law> {
     let mut mirror = Mirror::new();
     mirror.acknowledged(0..100);
@@ -261,23 +262,23 @@ fn broken_by(checkpoints: &[(u64, u64)]) -> Vec<Law> {
 }
 
 #[test]
-fn a_checkpoint_passes_nothing_by_lies_in_the_copy_and_goes_back_only_with_its_group() {
+fn a_checkpoint_skips_nothing_stays_in_the_log_and_rewinds_only_with_its_group() {
     assert_eq!(broken_by(&[(90, 88), (95, 95), (100, 100)]), []);
-    assert_eq!(broken_by(&[(90, 91)]), [Law::CheckpointSafe], "record 90 is passed by");
+    assert_eq!(broken_by(&[(90, 91)]), [Law::CheckpointSafe], "record 90 is skipped");
     assert_eq!(broken_by(&[(101, 101)]), [Law::CheckpointInLog]);
     assert_eq!(broken_by(&[(95, 95), (96, 94)]), [Law::CheckpointMonotonic]);
     assert_eq!(broken_by(&[(95, 95), (90, 90)]), [], "the group went back itself");
 }
 
 #[test]
-fn a_checkpoint_lets_little_be_read_again() {
-    // At the end of the copy twice `offset.lag.max`, and four times the distance from there.
+fn a_checkpoint_bounds_the_records_that_are_re_read() {
+    // The limit is twice `offset.lag.max`, plus four times the distance from the end of the remote partition.
     assert_eq!([broken_by(&[(100, 96)]), broken_by(&[(98, 86)])], [vec![], vec![]]);
     assert_eq!([broken_by(&[(100, 95)]), broken_by(&[(98, 85)])], [vec![Law::RereadBound], vec![Law::RereadBound]]);
 }
 
 #[test]
-fn a_mirror_translates_the_position_that_it_is_told() {
+fn a_mirror_translates_the_offset_that_the_coordinator_serves() {
     let broken = |told: u64| {
         let mut mirror = Mirror::new();
         mirror.acknowledged(0..100);
@@ -292,18 +293,18 @@ fn a_mirror_translates_the_position_that_it_is_told() {
         }
         mirror.finish(false).0
     };
-    assert_eq!(broken(50), [], "by a coordinator that has been replaced without knowing it");
+    assert_eq!(broken(50), [], "a deposed coordinator served a stale offset");
     assert_eq!(broken(100), [Law::RereadBound]);
 }
 
 #[test]
-fn a_group_that_fails_over_while_a_restarted_mirror_copies_again_passes_records_by() {
+fn a_group_that_fails_over_while_a_restarted_mirror_catches_up_skips_records() {
     let broken = |again: u64| {
         let mut mirror = Mirror::new();
         mirror.acknowledged(0..100);
         mirror.copies(0..100, &(0..100).collect::<Vec<_>>());
         mirror.commits(60);
-        // A restarted worker copies from 40 on, and moves the group to where the second copy of its next record stands.
+        // A restarted worker mirrors from offset 40 and syncs the group to the duplicate of its next record.
         mirror.begins(Some(39));
         mirror.copies(40..again, &(40..again).collect::<Vec<_>>());
         mirror.fails_over(120);
@@ -343,7 +344,7 @@ fn a_checkpoint_may_go_back_when_the_target_has_lost_copies() {
 }
 
 #[test]
-fn a_checkpoint_into_what_the_target_has_lost_is_beyond_what_a_mirror_promises() {
+fn a_checkpoint_into_records_that_the_target_lost_is_allowed() {
     let broken = |loses: bool| {
         let mut mirror = Mirror::new();
         mirror.acknowledged(0..20);
@@ -364,14 +365,14 @@ fn a_checkpoint_into_what_the_target_has_lost_is_beyond_what_a_mirror_promises()
 }
 
 #[test]
-fn what_the_source_loses_while_it_is_copied_stands_in_nobodys_way() {
+fn records_that_the_source_loses_in_flight_cause_no_violation() {
     let mut mirror = Mirror::new();
     mirror.acknowledged(0..10);
     mirror.copies(0..10, &[0, 1, 2, 3, 4]);
     let leads = Observation::LeaderBegin { partition: FROM, leader_epoch: 1, leo: 0 };
     let leads = mirror.seen(PRODUCER, leads);
     mirror.judge.observe_source(&leads);
-    // The answers for the old records come late.
+    // The acknowledgements of the old records arrive late.
     mirror.copies(0..0, &[5, 6, 7, 8, 9]);
     mirror.begins(None);
     mirror.copies(0..3, &[0, 1, 2]);
@@ -379,10 +380,10 @@ fn what_the_source_loses_while_it_is_copied_stands_in_nobodys_way() {
 }
 
 #[test]
-fn a_record_that_stands_twice_in_the_source_is_copied_twice_in_order() {
+fn a_duplicate_in_the_source_is_copied_twice_in_order() {
     let mut mirror = Mirror::new();
     mirror.acknowledged(0..3);
-    // The producer has tried record 1 again, so that it stands at 1 and at 3.
+    // The producer retried record 1, so it is at offsets 1 and 3.
     let values: Arc<[ValueId]> = [0, 1, 2, 1].map(value).into();
     let poll = Observation::Poll { partition: FROM, base_offset: 0, values, replica: BrokerId(1) };
     let seen = mirror.seen(WORKER, poll);
@@ -393,8 +394,8 @@ fn a_record_that_stands_twice_in_the_source_is_copied_twice_in_order() {
 }
 
 #[test]
-fn a_record_that_comes_home_has_gone_round() {
-    // The producers of this history are of the first cluster.
+fn a_record_mirrored_to_its_original_cluster_is_a_loop() {
+    // This history's producers belong to the first cluster.
     for (target, broken) in
         [(None, vec![]), (Some(ClusterId(1)), vec![]), (Some(ClusterId(0)), vec![Law::MirrorNoLoop])]
     {

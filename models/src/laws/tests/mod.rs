@@ -1,4 +1,4 @@
-//! Every law fires on a planted history and is silent on a sound one.
+//! Tests that every invariant fails on a violating history and passes on a similar legal one.
 
 mod clients;
 mod gates;
@@ -19,18 +19,18 @@ use crate::kafka::config::Acks;
 use crate::laws::{Facts, Law, LawReport, Outcome};
 use crate::observation::{Observation, TruncateReason, ZkRole};
 
-/// What is expected of a history: the first law that it breaks, or none, and the permits it needs.
+/// The expected result of a history: the first invariant violated, if any, and the allowed violations.
 pub(super) struct Expect {
     pub(super) broken: Option<Law>,
     pub(super) permitted: &'static [(Law, &'static str)],
 }
 
-/// Runs `story` on a started cluster and compares.
+/// Runs a history on a started cluster and asserts the expected result.
 pub(super) fn check(name: &str, facts: Facts, story: impl FnOnce(&mut History), expect: &Expect) {
     assert_eq!(complaint(name, facts, story, expect), None);
 }
 
-/// What is not as expected after `story` on a started cluster.
+/// Runs a history on a started cluster and describes any unexpected result.
 fn complaint(name: &str, facts: Facts, story: impl FnOnce(&mut History), expect: &Expect) -> Option<String> {
     let mut history = History::started(facts);
     story(&mut history);
@@ -53,15 +53,15 @@ fn complaint(name: &str, facts: Facts, story: impl FnOnce(&mut History), expect:
         .then(|| format!("{name}: {wanted} expected, broken {broken:?}, first {first:?}, permitted {permitted:?}"))
 }
 
-/// What they find is written down and never a breach.
+/// Invariants that only report a measurement and never fail.
 const REPORTED: &[Law] = &[Law::RealtimeLag, Law::ConsumeCount, Law::ViewStaleness, Law::OverlapBound];
 
 type Story = fn(&mut History);
 
-/// A law with a history that breaks it and one that comes as close as is allowed.
+/// An invariant, a history that violates it, and a similar legal one.
 type Planted = (Law, Story, Story);
 
-/// Safety laws; more stand in the modules, by what they are about.
+/// Cases for safety invariants. The submodules have more, by subject.
 const STORIES: &[Planted] = &[
     (
         Law::LostWrite,
@@ -71,7 +71,7 @@ const STORIES: &[Planted] = &[
             h.see(7, Observation::PositionReset { partition: P, from: 1, to: 2 });
             h.poll(2, &[3]);
         },
-        // What was acknowledged beyond the last read is not lost yet.
+        // A record acknowledged beyond the last read is not lost yet.
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
             h.poll(0, &[1, 2]);
@@ -85,7 +85,7 @@ const STORIES: &[Planted] = &[
             h.poll(0, &[1]);
             h.end_offset(1);
         },
-        // Acknowledged while the question for the end was under way.
+        // Acknowledged while the end offset request was in flight.
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.pass(29);
@@ -167,7 +167,7 @@ const STORIES: &[Planted] = &[
         |h| {
             h.state(Some(1), 0, &[1, 2]);
             h.write(&[1, 2], 0, 0, &[1, 2]);
-            // Not registered again yet, hence no candidate, but elected all the same.
+            // Not re-registered yet and therefore not a candidate, but elected anyway.
             h.down(3, false);
             h.state(Some(1), 0, &[1, 2, 3]);
             h.broker(3, Observation::Up);
@@ -196,7 +196,7 @@ const STORIES: &[Planted] = &[
             h.append(3, 0, 0, &[1]);
             h.state(Some(1), 0, &[1, 2, 3]);
         },
-        // Someone else's registration does not make a candidate.
+        // The registration of an earlier incarnation does not make it a candidate.
         |h| {
             h.state(Some(1), 0, &[1, 2]);
             h.write(&[1, 2], 0, 0, &[1, 2]);
@@ -209,7 +209,7 @@ const STORIES: &[Planted] = &[
     ),
     (
         Law::CandidateComplete,
-        // A controller elected after the restart lets a place in the ISR stand that an earlier life had earned.
+        // A controller elected after the restart keeps the earlier incarnation's ISR membership.
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.down(2, true);
@@ -218,7 +218,7 @@ const STORIES: &[Planted] = &[
             h.register(2);
             h.take_over(3, 2);
         },
-        // Until then it is the earlier life's, which is over; the new controller removes it.
+        // Until confirmed, the membership belongs to the earlier incarnation; the new controller removes it.
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.down(2, true);
@@ -314,7 +314,7 @@ const STORIES: &[Planted] = &[
             let last = h.transact(101, create("/x", "", false));
             h.role(1, ZkRole::Leading, 2, Zxid(last.0 - 1));
         },
-        // An old leader that is established late has nothing to do with later epochs.
+        // An old leader that is established late need not have the transactions of later epochs.
         |h| {
             let last = h.transact(101, create("/x", "", false));
             h.zk_leader(3, 4, last);
@@ -347,7 +347,7 @@ const STORIES: &[Planted] = &[
 ];
 
 #[test]
-fn each_safety_law_fires_on_its_breach_and_only_there() {
+fn each_safety_invariant_fails_only_on_its_own_violation() {
     let stories =
         [STORIES, replicas::STORIES, clients::STORIES, metadata::STORIES, zookeeper::STORIES, quorum::STORIES].concat();
     let complaints: Vec<String> = stories
@@ -364,19 +364,19 @@ fn each_safety_law_fires_on_its_breach_and_only_there() {
     let elsewhere = [liveness::planted().as_slice(), REPORTED, groups::LIVENESS, mirrors::PLANTED].concat();
     for law in Law::ALL.iter().filter(|law| !elsewhere.contains(law)) {
         let stories = || stories.iter().chain(groups::STORIES);
-        assert!(stories().any(|(planted, ..)| planted == law), "{law} has no planted history");
+        assert!(stories().any(|(planted, ..)| planted == law), "{law} has no violating history");
     }
 }
 
 #[test]
-fn each_law_says_what_it_is() {
+fn each_invariant_has_a_description_and_a_source() {
     for law in Law::ALL {
         assert!(!law.says().is_empty() && !law.source().is_empty(), "{law}");
     }
 }
 
 #[test]
-fn what_is_never_a_breach_is_written_down() {
+fn measurements_are_reported_and_never_fail() {
     let mut history = History::started(facts());
     history.write(&[1, 2, 3], 0, 0, &[1]);
     history.poll(0, &[1]);
@@ -390,8 +390,8 @@ fn what_is_never_a_breach_is_written_down() {
     (1..=3).for_each(|broker| history.serve(broker, Some(1), 0, &[1, 2]));
     let reports = history.judge.finish(history.now());
     let words = [
-        (Law::RealtimeLag, "at most 4.001 s after"),
-        (Law::ConsumeCount, "4 records were read, 2 of them again"),
+        (Law::RealtimeLag, "max 4.001 s"),
+        (Law::ConsumeCount, "records read: 4; re-read by the same consumer: 2"),
         (Law::ViewStaleness, "up to 5.00"),
     ];
     for (law, words) in words {
@@ -401,7 +401,7 @@ fn what_is_never_a_breach_is_written_down() {
 }
 
 #[test]
-fn a_law_without_facts_does_not_hold() {
+fn an_invariant_without_checks_is_not_reported_as_passed() {
     let history = History::started(facts());
     let reports = history.judge.finish(history.now());
     let outcome = |law: Law| reports[law as usize].outcome.clone();

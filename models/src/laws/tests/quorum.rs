@@ -1,5 +1,4 @@
-//! The laws of the metadata quorum: each with a history that breaks it and one that comes as close as is allowed. Processes 0 to 2 are the
-//! voters.
+//! Test histories for the metadata quorum invariants. Processes 0 to 2 are the voters.
 
 use crate::id::{BrokerId, ProcessId, ValueId};
 use crate::kafka::kraft::records::Record;
@@ -21,7 +20,7 @@ fn vote(h: &mut History, voter: u16, epoch: i32, candidate: i32) {
     h.see(voter, Observation::QuorumVote { epoch, candidate: BrokerId(candidate) });
 }
 
-/// Voters append one record each time, up to the end; the digest stands for the whole log.
+/// Each voter appends one record that ends at `end`. The digest covers the whole log.
 fn append(h: &mut History, voters: &[u16], end: u64, digest: u64) {
     for voter in voters {
         h.see(*voter, Observation::QuorumAppend { base_offset: end - 1, epoch: 1, records: 1, digest });
@@ -32,7 +31,7 @@ fn commit(h: &mut History, voter: u16, value: u64, leads: bool) {
     h.see(voter, Observation::QuorumHighWatermark { value, epoch: 1, leads });
 }
 
-/// (the law, what breaks it, what does not)
+/// Each invariant, with a violating history and a similar legal one.
 pub(super) const STORIES: &[(Law, Story, Story)] = &[
     (
         Law::ElectionSafety,
@@ -65,7 +64,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
             commit(h, 0, 1, true);
             commit(h, 2, 1, false);
         },
-        // A tail above the high watermark may differ, and gives way; so does a log as a whole to a snapshot.
+        // A tail above the high watermark may differ and is truncated. A snapshot may replace a whole log.
         |h| {
             append(h, &[0, 1], 1, 7);
             append(h, &[2], 1, 8);
@@ -100,7 +99,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
             commit(h, 0, 2, true);
             commit(h, 1, 1, true);
         },
-        // A follower may be behind, and so may a leader that another one has followed.
+        // A follower may lag, and so may a deposed leader.
         |h| {
             append(h, &[0, 1], 1, 7);
             append(h, &[0, 1], 2, 9);
@@ -117,14 +116,14 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
 ];
 
 #[test]
-fn a_snapshot_of_other_records_than_the_committed_ones_is_a_breach() {
+fn a_snapshot_of_other_records_than_the_committed_ones_is_a_violation() {
     let mut h = History::started(facts());
     append(&mut h, &[0, 1], 1, 7);
     commit(&mut h, 0, 1, true);
     h.see(2, Observation::MetadataSnapshotLoaded { from: 0, end: 1, epoch: 1, digest: 8 });
     commit(&mut h, 2, 1, false);
     let reports = h.judge.finish(h.now());
-    let report = reports.iter().find(|report| report.law == Law::MetadataStable).expect("every law reports");
+    let report = reports.iter().find(|report| report.law == Law::MetadataStable).expect("every invariant has a report");
     assert!(matches!(report.outcome, Outcome::Broken(_)), "{report:?}");
 }
 
@@ -153,11 +152,11 @@ fn records_become_partition_states_registrations_and_controllers() {
     let change = |fenced| Record::BrokerChange { broker, broker_epoch: 1, fenced: Some(fenced), shutting_down: false };
     tell(&mut judge, 0, 0, vec![Record::LeaderChange { leader: BrokerId(101) }]);
     tell(&mut judge, 0, 1, vec![registered]);
-    assert_eq!(judge.store().broker_epoch(1), None, "who is fenced may not lead");
+    assert_eq!(judge.store().broker_epoch(1), None, "a fenced broker is not electable");
     let replicas: Arc<[BrokerId]> = [BrokerId(1), broker].into();
     let created = Record::Partition { partition: P, replicas, state: state(1, 0) };
     tell(&mut judge, 0, 2, vec![change(false), created]);
-    // Another controller tells of the same, and of no more.
+    // Another controller reports a subset of the same records.
     tell(&mut judge, 1, 2, vec![change(false)]);
     let store = judge.store();
     assert_eq!((store.controller(), store.controller_epoch()), (Some(BrokerId(101)), Some(3)));
@@ -171,8 +170,8 @@ fn records_become_partition_states_registrations_and_controllers() {
     assert_eq!((store.broker_epoch(1), store.summary().sessions_expired), (None, 1));
 }
 
-/// Broker 2 is elected after an ISR of broker 1 alone and an empty one, beside which these might lead. Whether that is a breach, and how many
-/// are permitted.
+/// Elects broker 2 after the ISR shrank to broker 1 and then became empty, with these eligible leader replicas. Returns
+/// whether that is a violation, and the number of allowed violations.
 fn elected_beside_the_isr(eligible: &[i32], last_known_leader: Option<i32>) -> (bool, u64) {
     let mut judge = Judge::new(facts());
     let ids = |ids: &[i32]| ids.iter().copied().map(BrokerId).collect::<Arc<[BrokerId]>>();
@@ -192,23 +191,23 @@ fn elected_beside_the_isr(eligible: &[i32], last_known_leader: Option<i32>) -> (
     let what = Observation::MetadataCommitted { base_offset: 1, epoch: 1, records: records.into() };
     judge.observe(&Observed { at: Instant::ZERO, process: ProcessId(0), incarnation: 1, what });
     let reports = judge.finish(Instant::ZERO);
-    let report = |law| reports.iter().find(|report| report.law == law).expect("every law reports");
+    let report = |law| reports.iter().find(|report| report.law == law).expect("every invariant has a report");
     let is_broken = |law| matches!(report(law).outcome, Outcome::Broken(_));
-    assert!(!is_broken(Law::IsrSubsetReplicas), "the same batch has somebody lead");
+    assert!(!is_broken(Law::IsrSubsetReplicas), "the same batch elects a leader");
     (is_broken(Law::NoElectOutside), report(Law::NoElectOutside).permitted)
 }
 
 #[test]
-fn who_has_left_a_small_isr_may_lead() {
+fn an_eligible_leader_replica_may_be_elected() {
     assert_eq!(elected_beside_the_isr(&[2], None), (false, 0));
     assert_eq!(elected_beside_the_isr(&[3], None), (true, 0));
-    assert_eq!(elected_beside_the_isr(&[], Some(2)), (false, 1), "by the release's design");
+    assert_eq!(elected_beside_the_isr(&[], Some(2)), (false, 1), "by design in this version");
     assert_eq!(elected_beside_the_isr(&[3], Some(2)), (false, 1), "once 3 has come back without its newest records");
 }
 
-/// Broker 3 lacks what is committed. One batch lets it in again and makes it the leader, as unclean elections are allowed.
+/// Broker 3 lacks committed records. With unclean elections enabled, one batch unfences it and makes it the leader.
 #[test]
-fn who_comes_back_and_leads_by_one_batch_was_elected_uncleanly() {
+fn unfencing_and_electing_a_broker_in_one_batch_is_an_unclean_election() {
     let mut judge = Judge::new(Facts { unclean_election: true, ..facts() });
     let mut see = |process: i32, what| {
         let process = ProcessId(process as u16);
@@ -259,11 +258,12 @@ fn who_comes_back_and_leads_by_one_batch_was_elected_uncleanly() {
         ),
     );
     let reports = judge.finish(Instant::ZERO);
-    let report = reports.iter().find(|report| report.law == Law::CandidateComplete).expect("every law reports");
+    let report =
+        reports.iter().find(|report| report.law == Law::CandidateComplete).expect("every invariant has a report");
     assert!(report.permitted > 0 && !matches!(report.outcome, Outcome::Broken(_)), "{report:?}");
 }
 
-/// A majority has committed one record; then one of it goes down for this reason, and a voter leads that has never had the record.
+/// A majority commits one record. One of its members goes down with `cause`, and a voter without the record is elected.
 fn led_without_what_is_committed(cause: DownCause) -> (bool, u64) {
     let mut h = History::started(facts());
     append(&mut h, &[0, 1], 1, 7);
@@ -271,7 +271,8 @@ fn led_without_what_is_committed(cause: DownCause) -> (bool, u64) {
     h.see(1, Observation::Down { lossy: true, cause });
     role(&mut h, 2, QuorumRole::Leader, 2, 0);
     let reports = h.judge.finish(h.now());
-    let report = reports.iter().find(|report| report.law == Law::MetadataComplete).expect("every law reports");
+    let report =
+        reports.iter().find(|report| report.law == Law::MetadataComplete).expect("every invariant has a report");
     (matches!(report.outcome, Outcome::Broken(_)), report.permitted)
 }
 
@@ -280,7 +281,7 @@ fn disk_lost(voter: u16) -> (u16, Observation) {
     (voter, Observation::Down { lossy: true, cause: DownCause::DiskLost })
 }
 
-/// The voters can change; this happens, and the cluster has no controller when it should have recovered. Whether that is a breach.
+/// Returns whether it is a violation that a dynamic quorum has no controller at the deadline after these events.
 fn lacks_a_controller_after(events: impl IntoIterator<Item = (u16, Observation)>) -> bool {
     let mut facts = facts();
     (0..3).for_each(|voter| facts.processes[voter].kind = ProcessKind::Controller(BrokerId(101 + voter as i32)));
@@ -294,7 +295,7 @@ fn lacks_a_controller_after(events: impl IntoIterator<Item = (u16, Observation)>
     events.into_iter().for_each(|(process, what)| see(2, process, what));
     judge.quiet_begins(Instant::ZERO + Span::from_secs(3));
     let reports = judge.finish(Instant::ZERO + Span::from_secs(1_000));
-    let report = reports.iter().find(|report| report.law == Law::OneController).expect("every law reports");
+    let report = reports.iter().find(|report| report.law == Law::OneController).expect("every invariant has a report");
     matches!(report.outcome, Outcome::Broken(_))
 }
 
@@ -306,18 +307,18 @@ fn beginning_of_the_log() -> Observation {
 }
 
 #[test]
-fn voters_that_can_change_are_lost_with_the_disks_of_half_of_them() {
+fn a_dynamic_quorum_is_lost_when_half_of_its_voters_lose_their_disks() {
     assert!(lacks_a_controller_after([]), "nothing excuses it");
     assert!(lacks_a_controller_after([disk_lost(2)]), "two of three can elect one");
     assert!(!lacks_a_controller_after([disk_lost(1), disk_lost(2)]));
 }
 
 #[test]
-fn what_a_new_disk_reads_of_old_voters_brings_nobody_back() {
+fn replaying_old_voter_records_does_not_restore_a_lost_voter() {
     let removed = VoterChange::Remove(Replica { node: BrokerId(103), directory: Directory::FIRST });
     let change = Observation::QuorumVoterChange { change: removed, end: VoterChangeEnd::NotCommitted };
     let events = [disk_lost(1), (0, change), (1, beginning_of_the_log())];
-    assert!(!lacks_a_controller_after(events), "101 alone is left of the two that are to vote");
+    assert!(!lacks_a_controller_after(events), "only 101 is left of the two pending voters");
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Histories of replicas.
+//! Test histories for the replica invariants.
 
 use crate::id::{BrokerId, ProducerId};
 use crate::kafka::protocol::ProducerMark;
@@ -54,13 +54,13 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        // The leader of the epoch put another record there.
+        // The epoch's leader appended a different record at that offset.
         Law::LeaderAppendOnly,
         |h| {
             h.append(1, 0, 0, &[1]);
             h.append(2, 0, 0, &[2]);
         },
-        // Two epochs may name two records of one offset.
+        // Two epochs may have different records at one offset.
         |h| {
             h.append(1, 0, 0, &[1]);
             h.begin(3, 1);
@@ -69,7 +69,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        // Nobody put a record there.
+        // The epoch's leader appended nothing at that offset.
         Law::LeaderAppendOnly,
         |h| {
             h.append(1, 0, 0, &[1]);
@@ -89,7 +89,7 @@ pub(super) const STORIES: &[Planted] = &[
             h.append(3, 0, 0, &[1]);
             h.isr(1, 0, &[1, 2, 3], &[1, 2, 3]);
         },
-        // A follower may be behind in the ISR that is only asked for.
+        // A follower that is only in the proposed ISR may lag.
         |h| {
             h.state(Some(1), 0, &[1, 2]);
             h.write(&[1, 2], 0, 0, &[1, 2]);
@@ -98,7 +98,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        // A deposed leader's records, below its high watermark, are cut by a follower which then joins another's ISR.
+        // A follower that lacks records below a deposed leader's high watermark joins the new leader's ISR.
         Law::StrongIsr,
         |h| {
             h.state(Some(1), 0, &[1, 2]);
@@ -157,7 +157,7 @@ pub(super) const STORIES: &[Planted] = &[
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.high_watermark(&[1], 0, 1);
         },
-        // A follower takes its leader's, which may be lower.
+        // A follower adopts its leader's high watermark, which may be lower.
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.reports(3, 0, 1);
@@ -171,7 +171,7 @@ pub(super) const STORIES: &[Planted] = &[
             h.begin(1, 1);
             h.high_watermark(&[1], 1, 1);
         },
-        // Restarted with what it had last written down, and not at the start of its epoch yet.
+        // Restarted with its checkpointed high watermark, which is still below the start of its epoch.
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.down(2, false);
@@ -193,7 +193,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        // Cut below its high watermark, without another word.
+        // Truncated below its high watermark without reporting a new one.
         Law::HwInLog,
         |h| {
             h.append(1, 0, 0, &[1, 2]);
@@ -242,7 +242,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        // Nothing committed is lost, and yet the place is not earned by this life.
+        // No committed record is lost, but the ISR membership belongs to the previous incarnation.
         Law::UncleanExclusion,
         |h| {
             lose_a_tail(h, |_| {});
@@ -261,7 +261,7 @@ pub(super) const STORIES: &[Planted] = &[
             h.append(2, 0, 5, &[1, 2]);
             cut(h, 2, 1, (ReplicaRole::Follower, TruncateReason::Full), 0);
         },
-        // The leader's log begins where this one does not reach.
+        // The leader's log starts after this one ends.
         |h| {
             h.append(2, 0, 5, &[1, 2]);
             h.at_once(|h| {
@@ -281,7 +281,7 @@ pub(super) const STORIES: &[Planted] = &[
             h.append(2, 0, 0, &[1, 2]);
             h.high_watermark(&[1], 0, 2);
         },
-        // Fetched before the newer leader began, told afterwards.
+        // Fetched before the new leader took over, and reported afterwards.
         |h| {
             h.append(1, 0, 0, &[1, 2]);
             h.append(2, 0, 0, &[1, 2]);
@@ -303,7 +303,7 @@ pub(super) const STORIES: &[Planted] = &[
     ),
     (Law::IsrSubsetReplicas, |h| h.state(None, 1, &[]), |h| h.state(None, 1, &[3])),
     (
-        // The leader has shrunk its ISR in mind before that was stored.
+        // The leader shrank its local ISR before the change was stored.
         Law::QuorumSuperset,
         |h| h.isr(1, 0, &[1, 2], &[1, 2]),
         |h| {
@@ -312,7 +312,7 @@ pub(super) const STORIES: &[Planted] = &[
             h.isr(1, 0, &[1, 2], &[1, 2]);
             h.isr(1, 0, &[1, 2], &[1, 2, 3]);
             h.state(Some(1), 0, &[1, 2, 3]);
-            // Deposed, it may think what it likes.
+            // A deposed leader's ISR is not checked.
             h.state(Some(2), 1, &[1, 2, 3]);
             h.isr(1, 0, &[1], &[1]);
         },
@@ -347,7 +347,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        // It begins elsewhere than where its log ends.
+        // Its epoch does not start at its log end offset.
         Law::EpochCacheMonotonic,
         |h| {
             h.broker(2, Observation::LeaderBegin { partition: P, leader_epoch: 1, leo: 1 });
@@ -362,8 +362,7 @@ pub(super) const STORIES: &[Planted] = &[
             h.state(Some(1), 0, &[1, 2]);
             h.state(Some(1), 0, &[1, 2, 3]);
         },
-        // It was written before anybody could be sure to have heard; of two that are gone one is taken out first; and the
-        // last member stays.
+        // Legal: an ISR written within the session timeout, dead brokers removed one at a time, and a dead last member.
         |h| {
             h.expire(3);
             h.pass(17);
@@ -381,7 +380,7 @@ pub(super) const STORIES: &[Planted] = &[
             batch(h, 1, 2, (0, 1));
             batch(h, 2, 3, (0, 1));
         },
-        // A new epoch counts from 0 again.
+        // A new epoch restarts at sequence 0.
         |h| {
             batch(h, 0, 1, (0, 0));
             batch(h, 1, 2, (0, 1));
@@ -406,7 +405,7 @@ pub(super) const STORIES: &[Planted] = &[
             batch(h, 0, 1, (0, 0));
             batch(h, 1, 3, (0, 2));
         },
-        // What is not committed may come in any order.
+        // Uncommitted batches may be in any order.
         |h| {
             let mark = |base_sequence| Some(ProducerMark { id: ProducerId(7), epoch: 0, base_sequence });
             h.append_batch(1, 0, 0, &[2], mark(1));
@@ -417,7 +416,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        // What looks like a repetition is the batch that was missing.
+        // The apparent duplicate is the missing batch.
         Law::Order,
         |h| {
             batch(h, 0, 1, (0, 1));

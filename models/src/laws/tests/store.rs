@@ -1,4 +1,4 @@
-//! The store view follows committed transactions, once each, and nothing else; coverage is read from it.
+//! The store view applies exactly the committed transactions, once each. Coverage is derived from it.
 
 use crate::id::{BrokerId, SessionId, Zxid};
 use crate::kafka::znode;
@@ -67,7 +67,7 @@ fn znodes_become_partition_states_registrations_and_controllers() {
     assert_eq!(history.judge.store().controller(), None);
     assert_eq!(history.judge.store().broker_epoch(2), None);
 
-    // A refused write leaves no trace, and a transaction that nobody counted is not believed.
+    // A rejected write leaves no trace, and an uncommitted transaction is ignored.
     let uncounted = history.propose(1, create(&znode::broker_path(BrokerId(3)), "", true));
     history.apply(3, &uncounted);
     assert_eq!(history.judge.store().broker_epoch(2), None);

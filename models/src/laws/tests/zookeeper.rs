@@ -1,4 +1,4 @@
-//! The laws of ZooKeeper's servers: each with a history that breaks it and one that comes as close as is allowed.
+//! Test histories for the ZooKeeper invariants.
 
 use crate::id::{SessionId, Zxid};
 use crate::laws::Law;
@@ -10,7 +10,7 @@ use crate::zk::protocol::{Txn, TxnBody, ZkError};
 
 use std::sync::Arc;
 
-/// A transaction that is proposed and committed, and that nobody has applied yet.
+/// Proposes and commits a transaction that no server has applied yet.
 fn proposed(h: &mut History) -> Arc<Txn> {
     let path = format!("/n{}", h.now());
     let txn = h.propose(101, create(&path, "", false));
@@ -51,12 +51,12 @@ fn reply(h: &mut History, process: u16, session: u64, zxid: Zxid) {
 
 const Z: fn(u32) -> Zxid = |counter| Zxid::new(1, counter);
 
-/// (the law, what breaks it, what does not)
+/// Each invariant, with a violating history and a similar legal one.
 pub(super) const STORIES: &[(Law, Story, Story)] = &[
     (
         Law::Leadership,
         |h| h.role(1, ZkRole::Synchronizing, 1, Z(9)),
-        // A leader that no quorum has promised an epoch still names its old one.
+        // A leader reports its old epoch until a quorum has accepted a new one.
         |h| {
             h.role(1, ZkRole::Electing, 1, Z(9));
             h.role(1, ZkRole::Synchronizing, 2, Z(9));
@@ -105,7 +105,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        // The same, but somebody else has delivered both.
+        // The same, but another server has delivered both.
         Law::TotalOrder,
         |h| {
             let last = proposed(h);
@@ -114,7 +114,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
             let txn = proposed(h);
             deliver(h, &[3, 2], &txn);
         },
-        // What a snapshot brings is not skipped.
+        // Transactions in a snapshot are not skipped.
         |h| {
             let last = proposed(h);
             deliver(h, &[3], &last);
@@ -125,7 +125,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        // Server 1 delivered what the next leader does not have, and goes on.
+        // Server 1 delivered a transaction that the next leader lacks, and continues.
         Law::TotalOrder,
         |h| {
             let last = proposed(h);
@@ -206,7 +206,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
             deliver(h, &[2, 3], &last);
             h.role(1, ZkRole::Leading, 2, last.zxid);
         },
-        // Nobody else has delivered it yet.
+        // No other server has delivered it yet.
         |h| {
             let last = proposed(h);
             h.role(1, ZkRole::Leading, 2, last.zxid);
@@ -227,7 +227,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        // The process alone died: what it had written is there, what it had only queued is not.
+        // Only the process died: written transactions survive, queued ones do not.
         Law::AckDurable,
         |h| {
             ack(h, 0, Z(9));
@@ -247,7 +247,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
             h.see(0, Observation::ZkEpochEntered { epoch: 2, history: Z(9) });
             crash(h, 0, DownCause::HostCrash);
         },
-        // What was cut on the leader's order is no part of the history.
+        // Transactions truncated at the leader's request are not part of the history.
         |h| {
             log(h, 0, Z(9));
             h.see(0, Observation::ZkEpochEntered { epoch: 1, history: Z(99) });
@@ -272,7 +272,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        // The order of a leader for something of its own epoch, at a server that has been told of the commit.
+        // A leader truncates a transaction of its own epoch at a server that has seen the commit.
         Law::CommittedMonotonic,
         |h| {
             let (first, second) = (proposed(h), proposed(h));
@@ -280,7 +280,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
             deliver(h, &[1, 2], &second);
             h.see(1, Observation::ZkTruncate { epoch: 1, from: second.zxid, zxid: first.zxid });
         },
-        // At one that has not, the leader may have committed it since the order, and sends it again behind.
+        // If the server has not seen it, the leader may have committed it after the TRUNC and will resend it.
         |h| {
             let (first, second) = (proposed(h), proposed(h));
             deliver(h, &[1, 2, 3], &first);
@@ -295,7 +295,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
             let second = h.propose(101, create("/b", "", false));
             [&second, &first].into_iter().for_each(|txn| h.commit(txn));
         },
-        // A new leader counts its whole history again.
+        // A new leader commits its whole history again.
         |h| {
             let first = proposed(h);
             deliver(h, &[1, 2, 3], &first);
@@ -342,7 +342,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
             h.reset(1, last);
             h.apply(1, &dead);
         },
-        // A node that is created anew begins anew.
+        // A recreated znode starts again at version 0.
         |h| {
             h.transact(101, create("/a", "", false));
             h.transact(101, set("/a", "x", 1));
@@ -358,7 +358,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
             h.expire(3);
             h.transact(3, create("/x", "", false));
         },
-        // It is refused, or ends once more.
+        // Its requests are rejected, or it is closed again.
         |h| {
             h.expire(3);
             h.transact(3, TxnBody::Error { error: ZkError::SessionExpired, multi: Vec::new() });
@@ -395,7 +395,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
             reply(h, 3, 1, Z(5));
             reply(h, 3, 1, Z(4));
         },
-        // Another session may read what is stale.
+        // Another session may read stale data.
         |h| {
             reply(h, 3, 1, Z(5));
             reply(h, 4, 2, Z(4));

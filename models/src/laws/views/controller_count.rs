@@ -1,17 +1,17 @@
-//! How long the sum of ActiveControllerCount over all brokers was 0, 1 or more, as a scrape of all gauges at one instant
-//! would have it. A broker that is down shows no gauge, a paused one keeps its last.
+//! Time for which the sum of `ActiveControllerCount` over all brokers was 0, 1 or more, as an instantaneous scrape
+//! would show it. A broker that is down has no gauge; a paused one keeps its last value.
 
 use crate::id::ProcessId;
 use crate::time::{Instant, Span};
 
-/// Time with each sum.
+/// Time spent with each number of active controllers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ControllerTime {
-    /// Nobody was active.
+    /// Time with no active controller.
     pub none: Span,
-    /// One was.
+    /// Time with one.
     pub one: Span,
-    /// Two or more were.
+    /// Time with two or more.
     pub several: Span,
 }
 
@@ -19,9 +19,9 @@ pub struct ControllerTime {
 #[derive(Clone, Debug)]
 pub struct ControllerCount {
     active: Vec<ProcessId>,
-    /// Up to here time is accounted for.
+    /// Time is accounted for up to this instant.
     counted: Instant,
-    /// Start-up up to here is not counted.
+    /// End of the warm-up, which is not counted.
     start: Instant,
     quiet: Option<Instant>,
     whole: ControllerTime,
@@ -29,7 +29,7 @@ pub struct ControllerCount {
 }
 
 impl ControllerCount {
-    /// Counts from `start` on: before that, nobody can have been controller.
+    /// Creates a counter that starts at `start`.
     pub(in crate::laws) fn new(start: Instant) -> Self {
         let none = ControllerTime::default();
         Self { active: Vec::new(), counted: start, start, quiet: None, whole: none, since_quiet: none }
@@ -48,12 +48,12 @@ impl ControllerCount {
         self.quiet.get_or_insert(at.max(self.start));
     }
 
-    /// The sum now.
+    /// Returns the current number of active controllers.
     pub fn sum(&self) -> usize {
         self.active.len()
     }
 
-    /// From the end of start-up until `now`, and from the end of the faults until `now`.
+    /// Returns the times up to `now`, from the end of the warm-up and from the end of the faults.
     pub fn times(&self, now: Instant) -> (ControllerTime, ControllerTime) {
         let mut counted = self.clone();
         counted.count_to(now);
@@ -75,7 +75,7 @@ impl ControllerCount {
 }
 
 #[test]
-fn sums_are_those_of_the_moment() {
+fn time_is_counted_by_number_of_active_controllers() {
     let at = |s| Instant::ZERO + Span::from_secs(s);
     let mut count = ControllerCount::new(at(10));
     count.on_active(ProcessId(1), true, at(5));

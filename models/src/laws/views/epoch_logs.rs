@@ -1,5 +1,5 @@
-//! What the leader of each epoch appended: the one record that a pair of epoch and offset names. A log is a sequence of
-//! pieces of these, so that what is in it need not be kept for each replica.
+//! The records that each epoch's leader appended, by epoch and offset. Every replica's log consists of ranges of these,
+//! so records are not stored per replica.
 
 use triomphe::Arc;
 
@@ -16,11 +16,11 @@ pub(in crate::laws) struct Batch {
     pub(in crate::laws) base_offset: u64,
     pub(in crate::laws) records: u32,
     pub(in crate::laws) producer: Option<ProducerMark>,
-    /// When it was appended.
+    /// Time of the append.
     pub(in crate::laws) at: Instant,
 }
 
-/// What one leader appended in its epoch.
+/// The records that one leader appended in its epoch.
 #[derive(Clone, Debug, Default)]
 struct EpochLog {
     epoch: i32,
@@ -29,18 +29,18 @@ struct EpochLog {
     batches: SharedLog<Batch>,
 }
 
-/// What a comparison with the leader's own records showed.
+/// The result of comparing records with the leader's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::laws) enum Comparison {
-    /// They are the leader's.
+    /// They match.
     Same,
     /// The leader appended another record at this offset, or none.
     Differs(u64, Option<ValueId>),
-    /// Nobody was seen to append in that epoch.
+    /// No append was observed in that epoch.
     Unknown,
 }
 
-/// All of them, by partition, in the order in which the epochs were first appended in.
+/// The epoch logs of each partition, in order of their first append.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct EpochLogs {
     partitions: SharedVec<Vec<Arc<EpochLog>>>,
@@ -51,7 +51,7 @@ impl EpochLogs {
         Self { partitions: SharedVec::new(partitions) }
     }
 
-    /// A leader of `epoch` appends a batch.
+    /// Records a batch that the leader of `epoch` appended.
     pub(in crate::laws) fn append(&mut self, partition: usize, epoch: i32, batch: Batch, values: &[ValueId]) {
         let logs = &mut self.partitions[partition];
         let index = logs.iter().rposition(|log| log.epoch == epoch).unwrap_or_else(|| {
@@ -66,7 +66,7 @@ impl EpochLogs {
         log.batches.push(batch);
     }
 
-    /// Whether the leader of `epoch` appended these records at `base_offset`.
+    /// Compares these records with those that the leader of `epoch` appended at `base_offset`.
     pub(in crate::laws) fn compare(
         &self,
         partition: usize,
@@ -86,13 +86,13 @@ impl EpochLogs {
         Comparison::Same
     }
 
-    /// When the leader of `epoch` appended the batch that begins at `base_offset`.
+    /// Returns when the leader of `epoch` appended the batch at `base_offset`.
     pub(in crate::laws) fn appended_at(&self, partition: usize, epoch: i32, base_offset: u64) -> Option<Instant> {
         let log = self.partitions[partition].iter().rfind(|log| log.epoch == epoch)?;
         log.batches.get(log.first_batch(base_offset)).filter(|batch| batch.base_offset == base_offset).map(|it| it.at)
     }
 
-    /// Shows the batches of a replica's log that begin in `from..to`, in order.
+    /// Visits, in order, the batches of a replica's log that start in `from..to`.
     pub(in crate::laws) fn walk(
         &self,
         partition: usize,
@@ -117,14 +117,14 @@ impl EpochLog {
         self.start + self.values.len() as u64
     }
 
-    /// The same epoch goes on from an earlier offset: its leader came back with less.
+    /// Truncates the epoch, whose leader restarted with a shorter log.
     fn truncate(&mut self, to: u64) {
         self.start = self.start.min(to);
         self.values.truncate((to - self.start) as usize);
         self.batches.truncate(self.batches.partition_point(|_, batch| batch.base_offset < to));
     }
 
-    /// The index of the first batch that begins at or after `offset`: mostly one of the last.
+    /// Returns the index of the first batch at or after `offset`, which is usually near the end.
     fn first_batch(&self, offset: u64) -> usize {
         let mut index = self.batches.len();
         for _ in 0..TAIL {
@@ -137,5 +137,5 @@ impl EpochLog {
     }
 }
 
-/// Batches at the end that are looked at before the others.
+/// Number of trailing batches scanned before falling back to binary search.
 const TAIL: usize = 16;

@@ -1,5 +1,5 @@
-//! What the settings promise: the gate of section 0.4 of the catalogue. It follows unclean elections and restarts that lost
-//! unflushed records, and says whether a breach is permitted.
+//! Preconditions of the guarantees (section 0.4 of the catalogue). Tracks unclean elections and restarts that lost
+//! unflushed records, and decides whether the configuration allows a violation.
 
 use crate::kafka::config::Acks;
 use crate::kafka::protocol::LeaderAndIsr;
@@ -9,40 +9,40 @@ use crate::laws::views::logs::LogView;
 use crate::laws::views::store::{Reserve, StoreView};
 use crate::time::Instant;
 
-/// What has happened that excuses losses.
+/// The events so far that allow data loss.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct Gate {
-    /// By partition number.
+    /// By partition index.
     min_isr: Vec<usize>,
     unclean_allowed: bool,
     checks_broker_epochs: bool,
-    /// By broker number, then by partition number.
+    /// By broker index, then by partition index.
     windows: Vec<Option<Window>>,
     open: usize,
     partitions: Vec<Partition>,
 }
 
-/// From the crash that lost something until the replica holds all committed records again, and the leader knows what it holds.
+/// The period from a lossy crash until the replica has all committed records again and the leader knows its log end.
 ///
-/// A leader in office keeps the LEO that it had heard of before the crash (`Replica.resetReplicaState` forgets it on a new
-/// leader only), so that what was lost may still become committed by it. A fetch of the new life tells it better.
+/// The current leader keeps the LEO from before the crash (`Replica.resetReplicaState` clears it only on a new leader),
+/// so it may still commit the lost records. The new incarnation's first fetch corrects this.
 #[derive(Clone, Copy, Debug, Default)]
 struct Window {
     /// LEO after the restart, once it is known and shows a loss.
     lost_from: Option<u64>,
-    /// The largest LEO that a leader may have heard of before the crash.
+    /// The highest LEO that a leader may have seen before the crash.
     held_to: u64,
-    /// Records have come from a leader since, as the answer to a fetch.
+    /// Whether the replica has since fetched records from a leader.
     fetched: bool,
-    /// The ISR was below `min.insync.replicas` meanwhile.
+    /// Whether the ISR was below `min.insync.replicas` during the period.
     below_min: bool,
-    /// An ISR with this replica was written meanwhile.
+    /// Whether an ISR that includes this replica was written during the period.
     crossed: bool,
 }
 
 #[derive(Clone, Debug, Default)]
 struct Partition {
-    /// ZooKeeper has forgotten a state of it, and may elect by an older one.
+    /// Whether ZooKeeper lost one of its states, so that an election may use an older one.
     is_forgotten: bool,
     unclean: Vec<Unclean>,
     hazards: Vec<Hazard>,
@@ -53,14 +53,13 @@ struct Partition {
 struct Unclean {
     at: Instant,
     epoch: i32,
-    /// Below this offset its log, when it began to lead, was the committed one: nothing there was lost. Unknown before it has.
+    /// Offset up to which the new leader's log matched the committed log. `None` until it takes over.
     kept_to: Option<u64>,
 }
 
 impl Unclean {
-    /// Whether what was acknowledged in `epoch` may be lost by it. A leader that it deposed goes on in its old epoch until it
-    /// hears of that, and what it acknowledges meanwhile is as good as what it had acknowledged before. What is acknowledged from
-    /// the new epoch on stands in the new leader's log, and is promised as ever.
+    /// Returns whether this election may lose a record acknowledged in epoch `acked_in`. That includes records that the
+    /// deposed leader acknowledges after the election. Records acknowledged from the new epoch on are guaranteed.
     fn excuses(&self, acked_in: i32, offset: u64) -> bool {
         acked_in < self.epoch && self.kept_to.is_none_or(|kept_to| offset >= kept_to)
     }
@@ -88,7 +87,7 @@ impl Gate {
         }
     }
 
-    /// A broker died and something that it had written is gone; what, will show when it loads its logs.
+    /// Handles a broker crash that lost unflushed data. The extent is known once it loads its logs.
     pub(in crate::laws) fn on_lossy_down(&mut self, broker: usize, logs: &LogView, store: &StoreView, at: Instant) {
         for partition in 0..self.partitions.len() {
             if logs.replica(broker, partition).leo() == 0 {
@@ -116,7 +115,7 @@ impl Gate {
         }
     }
 
-    /// A partition's stored state changed.
+    /// Handles a change of a partition's stored state.
     pub(in crate::laws) fn on_partition_state(
         &mut self,
         partition: usize,
@@ -142,24 +141,24 @@ impl Gate {
         self.refresh(partition, at);
     }
 
-    /// A leader begins to lead; below `parting` its log is the committed one.
+    /// Handles a new leader whose log matches the committed log below the given offset.
     pub(in crate::laws) fn on_leader_begin(&mut self, partition: usize, epoch: i32, parting: u64) {
         for unclean in self.partitions[partition].unclean.iter_mut().filter(|unclean| unclean.epoch <= epoch) {
             unclean.kept_to.get_or_insert(parting);
         }
     }
 
-    /// ZooKeeper has forgotten a partition's state.
+    /// Records that ZooKeeper lost a partition's state.
     pub(in crate::laws) fn on_forgotten(&mut self, partition: usize) {
         self.partitions[partition].is_forgotten = true;
     }
 
-    /// Whether a breach of a law about a partition's stored states is permitted.
+    /// Returns the reason, if any, that allows violations concerning a partition's stored states.
     pub(in crate::laws) fn states(&self, partition: usize) -> Option<Permit> {
         self.partitions[partition].is_forgotten.then_some(Permit::ForgetfulQuorum)
     }
 
-    /// A replica appended what a leader has answered it.
+    /// Records that a replica appended fetched records.
     pub(in crate::laws) fn on_fetched(&mut self, broker: usize, partition: usize) {
         let index = self.index(broker, partition);
         if let Some(window) = &mut self.windows[index] {
@@ -167,7 +166,8 @@ impl Gate {
         }
     }
 
-    /// A replica's log grew or another became the true one: perhaps it holds all committed records again.
+    /// Closes a replica's loss period if it has all committed records again. Call after its log or the committed log
+    /// changed.
     pub(in crate::laws) fn on_log_changed(&mut self, broker: usize, partition: usize, logs: &LogView) {
         if self.open == 0 {
             return;
@@ -184,12 +184,12 @@ impl Gate {
         }
     }
 
-    /// Whether a replica lost records in a crash and does not hold all committed ones again.
+    /// Returns whether a replica lost records in a crash and has not yet caught up.
     pub(in crate::laws) fn is_lossy(&self, broker: usize, partition: usize) -> bool {
         self.open > 0 && self.windows[self.index(broker, partition)].is_some()
     }
 
-    /// Whether a breach of a replication law at `offset` is permitted.
+    /// Returns the reason, if any, that allows a replication violation at `offset`.
     pub(in crate::laws) fn log(&self, partition: usize, offset: u64) -> Option<Permit> {
         let Partition { unclean, hazards, .. } = &self.partitions[partition];
         if self.unclean_allowed && !unclean.is_empty() {
@@ -199,8 +199,9 @@ impl Gate {
         hazard.map(|hazard| hazard.permit).or_else(|| self.states(partition))
     }
 
-    /// Whether the loss of an acknowledged record is permitted. `committed`: it was seen below `TrueHW`. `acked_in`: the leader
-    /// epoch in which it was acknowledged; where nobody has seen that, the time of the acknowledgement has to do.
+    /// Returns the reason, if any, that allows the loss of an acknowledged record. `committed` is true if it was seen
+    /// below `TrueHW`. `acked_in` is the leader epoch of the acknowledgement; if that was not observed, its time is
+    /// used.
     pub(in crate::laws) fn record(
         &self,
         partition: usize,
@@ -231,7 +232,7 @@ impl Gate {
         broker * self.partitions.len() + partition
     }
 
-    /// Writes down the hazards of the open windows of a partition.
+    /// Records the hazards of a partition's open loss periods.
     fn refresh(&mut self, partition: usize, at: Instant) {
         let brokers = self.windows.len() / self.partitions.len();
         let open = (0..brokers).filter(|broker| self.windows[self.index(*broker, partition)].is_some()).count();
@@ -256,7 +257,7 @@ impl Gate {
     }
 }
 
-/// Whether the change elected a leader that need not hold what is committed: one from outside the ISR, and not eligible beside it.
+/// Returns whether the change elected a leader that is neither in the ISR nor an eligible leader replica.
 pub(in crate::laws) fn is_unclean(before: Option<&LeaderAndIsr>, reserve: &Reserve, now: &LeaderAndIsr) -> bool {
     match (before, now.leader) {
         (Some(before), Some(leader)) => {

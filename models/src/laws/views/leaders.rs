@@ -1,4 +1,4 @@
-//! Who holds itself for the leader of which partition, since which offset, and with which ISR in mind.
+//! The brokers that act as leader of each partition, with their epoch start offsets and local ISRs.
 
 use std::sync::Arc;
 
@@ -7,29 +7,29 @@ use crate::laws::facts::Roster;
 use crate::shared_vec::SharedVec;
 use crate::time::Instant;
 
-/// From a replica's `LeaderBegin` to its `LeaderEnd`: a presumed leader.
+/// A replica's term as acting leader, from `LeaderBegin` to `LeaderEnd`. It may already be deposed.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct Reign {
     pub(in crate::laws) epoch: i32,
-    /// Its LEO when it began.
+    /// Its LEO at the start of the term.
     pub(in crate::laws) start: u64,
-    /// The ISR that it knows to be stored.
+    /// The last ISR that it knows to be stored.
     pub(in crate::laws) isr: Arc<[BrokerId]>,
-    /// That, with whom a change under way would add.
+    /// That ISR plus any members that an in-flight change would add.
     pub(in crate::laws) maximal_isr: Arc<[BrokerId]>,
-    /// Since when a change of the ISR is under way.
+    /// Start of the in-flight ISR change, if any.
     pub(in crate::laws) changing_since: Option<Instant>,
-    /// Since when it leads.
+    /// Start of the term.
     pub(in crate::laws) since: Instant,
 }
 
-/// All presumed leaders.
+/// All acting leaders.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct LeaderView {
     partitions: usize,
-    /// By broker number, then by partition number.
+    /// By broker index, then by partition index.
     reigns: Vec<Option<Reign>>,
-    /// Per partition the epochs that anybody began to lead in, with the LEO at that moment, in order of the epochs.
+    /// Per partition, each epoch that had a leader, with its start offset, in epoch order.
     begun: SharedVec<Vec<(i32, u64)>>,
 }
 
@@ -39,7 +39,7 @@ impl LeaderView {
         Self { partitions, reigns: vec![None; roster.brokers.len() * partitions], begun: SharedVec::new(partitions) }
     }
 
-    /// The broker begins to lead.
+    /// Starts a broker's term as leader.
     pub(in crate::laws) fn begin(
         &mut self,
         broker: usize,
@@ -57,18 +57,18 @@ impl LeaderView {
         }
     }
 
-    /// The broker leads no more.
+    /// Ends a broker's term as leader.
     pub(in crate::laws) fn end(&mut self, broker: usize, partition: usize) {
         self.reigns[broker * self.partitions + partition] = None;
     }
 
-    /// The broker is gone.
+    /// Ends all terms of a broker that went down.
     pub(in crate::laws) fn end_all(&mut self, broker: usize) {
         let first = broker * self.partitions;
         self.reigns[first..first + self.partitions].fill(None);
     }
 
-    /// The broker's view of the ISR changed.
+    /// Updates a leader's local ISR.
     pub(in crate::laws) fn isr(
         &mut self,
         broker: usize,
@@ -81,7 +81,7 @@ impl LeaderView {
         }
     }
 
-    /// The broker asks for another ISR. Returns false if it does so already.
+    /// Records an ISR change request. Returns false if one is already in flight.
     pub(in crate::laws) fn change_begins(&mut self, broker: usize, partition: usize, at: Instant) -> bool {
         let Some(reign) = &mut self.reigns[broker * self.partitions + partition] else { return true };
         let before = reign.changing_since;
@@ -89,25 +89,25 @@ impl LeaderView {
         before.is_none()
     }
 
-    /// The broker's change of the ISR is over.
+    /// Records the end of a leader's ISR change.
     pub(in crate::laws) fn change_ends(&mut self, broker: usize, partition: usize) {
         if let Some(reign) = &mut self.reigns[broker * self.partitions + partition] {
             reign.changing_since = None;
         }
     }
 
-    /// The broker as presumed leader.
+    /// Returns the broker's current term, if it acts as leader.
     pub(in crate::laws) fn reign(&self, broker: usize, partition: usize) -> Option<&Reign> {
         self.reigns[broker * self.partitions + partition].as_ref()
     }
 
-    /// All presumed leaders of a partition.
+    /// Returns all acting leaders of a partition.
     pub(in crate::laws) fn reigning(&self, partition: usize) -> impl Iterator<Item = (usize, &Reign)> {
         let of = self.reigns.iter().skip(partition).step_by(self.partitions).enumerate();
         of.filter_map(|(broker, reign)| Some((broker, reign.as_ref()?)))
     }
 
-    /// The first epoch after `epoch` that anybody began to lead in, with the LEO at that moment.
+    /// Returns the first epoch after `epoch` that had a leader, with its start offset.
     pub(in crate::laws) fn successor(&self, partition: usize, epoch: i32) -> Option<(i32, u64)> {
         let begun = &self.begun[partition];
         begun.get(begun.partition_point(|(begun, _)| *begun <= epoch)).copied()

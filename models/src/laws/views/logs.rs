@@ -1,5 +1,5 @@
-//! The logs of all replicas and the committed log of each partition, each with a running digest: whether two logs agree up
-//! to an offset is one comparison at that offset.
+//! The logs of all replicas and the committed log of each partition. Each has a running digest, so one comparison shows
+//! whether two logs agree up to an offset.
 
 use triomphe::Arc;
 
@@ -8,10 +8,10 @@ use crate::id::ValueId;
 use crate::shared_log::SharedLog;
 use crate::shared_vec::SharedVec;
 
-/// A record, as far as a comparison needs it.
+/// The parts of a record that comparisons need.
 #[derive(Clone, Copy, Debug)]
 struct Entry {
-    /// Digest of the log up to this record, this one included.
+    /// Digest of the log up to and including this record.
     digest: u64,
     value: ValueId,
 }
@@ -22,13 +22,13 @@ pub(in crate::laws) struct Replica {
     entries: SharedLog<Entry>,
     /// Offset of the first entry.
     start: u64,
-    /// Digest of what lies below `start`.
+    /// Digest of the records below `start`.
     start_digest: u64,
-    /// Records that nobody observed lie in it, so that nothing can be said of it.
+    /// Whether it contains unobserved records, which makes it impossible to compare.
     opaque: bool,
     /// Each leader epoch of its records with the offset of the first one, in the order of the log.
     epochs: Arc<Vec<(i32, u64)>>,
-    /// The high watermark that the replica has learned in its present life.
+    /// The high watermark that the replica's current incarnation has learned.
     pub(in crate::laws) high_watermark: u64,
 }
 
@@ -48,7 +48,7 @@ impl Replica {
         self.epochs.last().map(|(epoch, _)| *epoch)
     }
 
-    /// The pieces of one leader epoch each that `from..to` consists of: epoch, first offset, offset after the last.
+    /// Splits `from..to` by leader epoch, as (epoch, start offset, end offset).
     pub(in crate::laws) fn pieces(&self, from: u64, to: u64) -> impl Iterator<Item = (i32, u64, u64)> {
         let first = self.epochs.partition_point(|(_, start)| *start <= from).saturating_sub(1);
         let ends = self.epochs.iter().skip(first + 1).map(|(_, start)| *start).chain([self.leo()]);
@@ -89,7 +89,7 @@ impl Replica {
         }
     }
 
-    /// The leader's log starts at `start`. What was deleted there counts as equal to the committed log.
+    /// Empties the log and restarts it at `start`. The deleted prefix is assumed to match the committed log.
     fn restart(&mut self, start: u64, committed: &Committed) {
         let below = committed.digest(start);
         let (start_digest, opaque) = (below.unwrap_or(0), below.is_none());
@@ -108,18 +108,18 @@ impl Replica {
     }
 }
 
-/// The records below the largest high watermark that any leader has reported, and who may still raise it.
+/// The committed log: the records below the highest high watermark that any leader has reported.
 #[derive(Clone, Debug, Default)]
 pub(in crate::laws) struct Committed {
     entries: SharedLog<Entry>,
-    /// Reports of older leader epochs no longer count: a permitted loss has made another log the true one.
+    /// High watermarks of older epochs are ignored, because an allowed loss replaced the committed log.
     floor_epoch: i32,
-    /// The largest log start of any replica: retention may have deleted what lies before.
+    /// The highest log start offset of any replica. Retention may have deleted earlier records.
     log_start: u64,
 }
 
 impl Committed {
-    /// `TrueHW`.
+    /// Returns `TrueHW`, the end offset of the committed log.
     pub(in crate::laws) fn true_hw(&self) -> u64 {
         self.entries.len() as u64
     }
@@ -132,13 +132,12 @@ impl Committed {
         }
     }
 
-    /// Whether retention may have deleted what stood at `offset`.
+    /// Returns whether retention may have deleted the record at `offset`.
     pub(in crate::laws) fn is_below_start(&self, offset: u64) -> bool {
         offset < self.log_start
     }
 
-    /// Whether the record was committed and may have been deleted since: `value` at `offset`, or anywhere if nobody told its
-    /// offset.
+    /// Returns whether `value` was committed at `offset` (at any offset, if `None`) and may since have been deleted.
     pub(in crate::laws) fn is_deleted(&self, value: ValueId, offset: Option<u64>) -> bool {
         match offset {
             Some(offset) => offset < self.log_start && self.value(offset) == Some(value),
@@ -156,7 +155,7 @@ impl Committed {
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct LogView {
     partitions: usize,
-    /// By broker number, then by partition number.
+    /// By broker index, then by partition index.
     replicas: SharedVec<Replica>,
     committed: SharedVec<Committed>,
 }
@@ -192,14 +191,14 @@ impl LogView {
         replica.high_watermark = replica.high_watermark.min(to);
     }
 
-    /// A replica drops its log and begins anew at `start`.
+    /// Fully truncates a replica's log and restarts it at `start`.
     pub(in crate::laws) fn restart(&mut self, broker: usize, partition: usize, start: u64) {
         let replica = &mut self.replicas[broker * self.partitions + partition];
         replica.restart(start, &self.committed[partition]);
         replica.high_watermark = start;
     }
 
-    /// A replica starts with a log that ends at `leo`. What survives a crash is a prefix.
+    /// Handles a replica that starts with a log ending at `leo`. A crash always leaves a prefix.
     pub(in crate::laws) fn load(&mut self, broker: usize, partition: usize, leo: u64) {
         let replica = self.replica_mut(broker, partition);
         replica.high_watermark = 0;
@@ -210,7 +209,7 @@ impl LogView {
         }
     }
 
-    /// Whether a replica agrees with the committed log below `offset`; `None` if that cannot be known.
+    /// Returns whether a replica matches the committed log below `offset`; `None` if unknown.
     pub(in crate::laws) fn agrees(&self, broker: usize, partition: usize, offset: u64) -> Option<bool> {
         let replica = self.replica(broker, partition);
         if offset < replica.start || replica.opaque {
@@ -219,7 +218,7 @@ impl LogView {
         Some(replica.digest(offset) == self.committed[partition].digest(offset))
     }
 
-    /// Whether a report of that epoch counts.
+    /// Returns whether high watermarks reported in this epoch still count.
     pub(in crate::laws) fn counts(&self, partition: usize, leader_epoch: i32) -> bool {
         leader_epoch >= self.committed[partition].floor_epoch
     }
@@ -228,13 +227,13 @@ impl LogView {
         self.replica_mut(broker, partition).high_watermark = value;
     }
 
-    /// Some replica's log begins at `log_start` now.
+    /// Records a replica's new log start offset.
     pub(in crate::laws) fn log_start(&mut self, partition: usize, log_start: u64) {
         let committed = &mut self.committed[partition];
         committed.log_start = committed.log_start.max(log_start);
     }
 
-    /// A leader reported the high watermark `value`: commits what its log holds below it. Returns whether `TrueHW` rose.
+    /// Commits a leader's records below its high watermark `value`. Returns whether `TrueHW` advanced.
     pub(in crate::laws) fn commit(&mut self, broker: usize, partition: usize, value: u64) -> bool {
         let replica = &self.replicas[broker * self.partitions + partition];
         let committed = &mut self.committed[partition];
@@ -250,7 +249,8 @@ impl LogView {
         true
     }
 
-    /// The first offset at which a replica parts from the committed log, its end included; `TrueHW` if it does not.
+    /// Returns the first offset at which a replica lacks or differs from the committed log, or `TrueHW` if there is
+    /// none.
     pub(in crate::laws) fn parting(&self, broker: usize, partition: usize) -> u64 {
         let (replica, committed) = (self.replica(broker, partition), &self.committed[partition]);
         let agree = |index: usize, entry: Entry| {
@@ -260,7 +260,8 @@ impl LogView {
         committed.entries.partition_point(agree) as u64
     }
 
-    /// A permitted loss: from `leader_epoch` on, the log of its leader is the true one. Returns the new `TrueHW`.
+    /// Adopts the log of the leader of `leader_epoch` as the committed log after an allowed loss. Returns the new
+    /// `TrueHW`.
     pub(in crate::laws) fn rebase(&mut self, broker: usize, partition: usize, leader_epoch: i32) -> u64 {
         let parting = self.parting(broker, partition);
         self.committed[partition].entries.truncate(parting as usize);

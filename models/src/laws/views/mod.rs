@@ -1,4 +1,4 @@
-//! What laws may look at besides the observation at hand: shared views that are kept up to date before any law is asked.
+//! State shared by the invariants. It is updated from each observation before they are checked.
 
 pub(super) mod controller_count;
 pub(super) mod epoch_logs;
@@ -31,7 +31,7 @@ use crate::laws::views::zk_history::ZkHistory;
 use crate::laws::words;
 use crate::time::Instant;
 
-/// All that the observations up to now have shown and several laws look at.
+/// The cluster state reconstructed from the observations so far.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct Seen {
     pub(in crate::laws) roster: Arc<Roster>,
@@ -45,7 +45,7 @@ pub(in crate::laws) struct Seen {
 }
 
 impl Seen {
-    /// Before the first observation.
+    /// Creates the state before the first observation.
     pub(in crate::laws) fn new(roster: Arc<Roster>) -> Self {
         let (brokers, partitions) = (roster.brokers.len(), roster.facts.partitions.len());
         Self {
@@ -60,19 +60,19 @@ impl Seen {
         }
     }
 
-    /// What a law is given that judges what `process` did at `at`.
+    /// Returns the context for checking an observation of `process` at time `at`.
     pub(in crate::laws) fn views(&self, at: Instant, process: ProcessId) -> Views<'_> {
         Views { seen: self, at, process }
     }
 }
 
-/// The views at one moment. Laws pass it on at every step: it is three words long.
+/// The shared state at one instant. Three words in size, so it is passed by value.
 #[derive(Clone, Copy)]
 pub(in crate::laws) struct Views<'a> {
     pub(in crate::laws) seen: &'a Seen,
-    /// True time.
+    /// Global time, unaffected by any host's clock.
     pub(in crate::laws) at: Instant,
-    /// Who was observed.
+    /// The observed process.
     pub(in crate::laws) process: ProcessId,
 }
 
@@ -85,18 +85,18 @@ impl Deref for Views<'_> {
 }
 
 impl Views<'_> {
-    /// What people call the process that was observed.
+    /// Returns the display name of the observed process.
     pub(in crate::laws) fn who(&self) -> String {
         self.roster.process_name(self.process)
     }
 
-    /// A moment as reports tell it.
+    /// Formats a time as in reports.
     pub(in crate::laws) fn moment(&self, at: Instant) -> String {
         words::moment(at, self.roster.facts.start)
     }
 
-    /// Whether a broker may be elected by the stored state as soon as it is in the ISR: it runs, it is registered as it
-    /// knows itself, and its place in the ISR is meant for this registration.
+    /// Returns whether a broker is electable if it is in the ISR: it is running, it knows its current registration, and
+    /// its ISR membership applies to that registration.
     pub(in crate::laws) fn is_electable(&self, partition: usize, broker: usize) -> bool {
         let stored = self.store.broker_epoch(broker);
         self.processes.is_up(self.roster.brokers[broker].1)
@@ -105,16 +105,16 @@ impl Views<'_> {
             && self.store.is_vouched_for(partition, broker)
     }
 
-    /// Whether the store knows no leader epoch of the partition beyond `epoch`.
+    /// Returns whether no leader epoch later than `epoch` is stored for the partition.
     pub(in crate::laws) fn is_current(&self, partition: usize, epoch: i32) -> bool {
         self.store.partition(partition).is_none_or(|state| state.leader_epoch <= epoch)
     }
 
-    /// What a violation says of a partition, as far as anybody saw it: the stored state, `TrueHW`, and the end of each log.
+    /// Describes a partition for a violation, as far as observed: the stored state, `TrueHW` and each log's end.
     pub(in crate::laws) fn partition_state(&self, partition: usize) -> String {
         let sees_logs = self.roster.facts.sight.contains(Sight::REPLICAS);
         let mut parts = Vec::new();
-        parts.extend(sees_logs.then(|| format!("TrueHW {}", self.logs.committed(partition).true_hw())));
+        parts.extend(sees_logs.then(|| format!("committed up to offset {}", self.logs.committed(partition).true_hw())));
         parts.extend(self.store.partition(partition).map(|state| {
             let (leader, isr) = (words::or_none(state.leader), words::list(state.isr.iter()));
             format!("stored leader {leader} epoch {} isr [{isr}]", state.leader_epoch)
@@ -128,7 +128,7 @@ impl Views<'_> {
             }
         }
         if !sees_logs {
-            parts.push("how far its replicas are is not known".to_owned());
+            parts.push("replica offsets unknown".to_owned());
         }
         parts.join(", ")
     }
@@ -138,7 +138,7 @@ impl Views<'_> {
         let parting = self.logs.parting(broker, partition);
         let mut text = format!("leo {} hw {}", replica.leo(), replica.high_watermark);
         if parting < replica.leo().min(self.logs.committed(partition).true_hw()) {
-            text += &format!(" parts from the committed log at {parting}");
+            text += &format!(" diverges from the committed log at offset {parting}");
         }
         text
     }

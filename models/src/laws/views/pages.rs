@@ -1,11 +1,11 @@
-//! A table from sparse numbers to small values, in shared pages: numbers that are near each other lie together.
+//! A map from integers to small values, stored in shared pages of adjacent keys.
 
 use triomphe::Arc;
 
-/// A table whose clones share all pages but those written afterwards. Numbers may come from several counters, each dense.
+/// A copy-on-write paged table. Keys may come from several counters, each of them dense.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct Pages<T> {
-    /// By number of the page.
+    /// Sorted by page number.
     pages: Vec<(u64, Arc<Vec<T>>)>,
     /// Index of the page used last: most accesses stay on it.
     hint: usize,
@@ -18,13 +18,13 @@ impl<T> Default for Pages<T> {
 }
 
 impl<T: Copy + Default> Pages<T> {
-    /// The value of `number`; the default if it was never written.
+    /// Returns the value of `number`, or the default if it was never written.
     pub(in crate::laws) fn get(&self, number: u64) -> T {
         let Ok(index) = self.find(number / PAGE) else { return T::default() };
         self.pages[index].1[(number % PAGE) as usize]
     }
 
-    /// The value of `number`, to be written.
+    /// Returns a mutable reference to the value of `number`.
     pub(in crate::laws) fn entry(&mut self, number: u64) -> &mut T {
         let index = self.find(number / PAGE).unwrap_or_else(|index| {
             self.pages.insert(index, (number / PAGE, Arc::new(vec![T::default(); PAGE as usize])));
@@ -45,7 +45,7 @@ impl<T: Copy + Default> Pages<T> {
 const PAGE: u64 = 64; // Small enough that scattered numbers do not waste much.
 
 #[test]
-fn numbers_of_two_counters_do_not_meet() {
+fn distant_keys_do_not_collide() {
     let mut pages = Pages::default();
     let numbers = [0, 63, 64, 1 << 40, u64::MAX];
     for (value, number) in numbers.iter().enumerate() {

@@ -1,24 +1,24 @@
-//! Which processes run, in which life, and under which epoch each broker believes to be registered.
+//! The running processes, their incarnations, and the epoch that each broker believes it is registered with.
 
 use crate::id::ProcessId;
 use crate::laws::facts::Roster;
 use crate::laws::sight::Sight;
 use crate::time::Instant;
 
-/// What is known of the processes.
+/// Observed state of the processes.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct ProcessView {
     up: Vec<bool>,
-    /// The present or last life of each, and since when.
+    /// The current or last incarnation of each, with its start time.
     lives: Vec<(u32, Instant)>,
-    /// Per broker number the broker epoch that it learned in its present life.
+    /// The broker epoch that each broker's current incarnation has learned, by broker index.
     broker_epochs: Vec<Option<i64>>,
 }
 
 impl ProcessView {
     pub(in crate::laws) fn new(roster: &Roster) -> Self {
         let processes = roster.facts.processes.len();
-        // Where nobody tells of starts and ends, all are taken to run.
+        // If starts and exits are not observed, assume that all processes are running.
         let up = !roster.facts.sight.contains(Sight::PROCESSES);
         Self {
             up: vec![up; processes],
@@ -47,22 +47,22 @@ impl ProcessView {
         self.broker_epochs[broker] = Some(broker_epoch);
     }
 
-    /// Whether `process` runs.
+    /// Returns whether `process` is running.
     pub(in crate::laws) fn is_up(&self, process: ProcessId) -> bool {
         self.up.get(usize::from(process.0)).copied().unwrap_or(false)
     }
 
-    /// The present or last life of a process, from 1.
+    /// Returns the current or last incarnation of a process, starting at 1.
     pub(in crate::laws) fn life(&self, process: ProcessId) -> u32 {
         self.lives.get(usize::from(process.0)).map_or(0, |(life, _)| *life)
     }
 
-    /// When that began.
+    /// Returns the start time of that incarnation.
     pub(in crate::laws) fn up_since(&self, process: ProcessId) -> Instant {
         self.lives.get(usize::from(process.0)).map_or(Instant::ZERO, |(_, since)| *since)
     }
 
-    /// The epoch under which a broker believes to be registered.
+    /// Returns the epoch that a broker believes it is registered with.
     pub(in crate::laws) fn broker_epoch(&self, broker: usize) -> Option<i64> {
         self.broker_epochs[broker]
     }

@@ -1,4 +1,4 @@
-//! What clients know of each record: the fate of each value, and which value stands at each offset.
+//! The clients' view of the records: the outcome of each send, and the value at each offset.
 
 use crate::id::{ProcessId, ValueId};
 use crate::kafka::config::Acks;
@@ -8,40 +8,40 @@ use crate::laws::views::sparse::Sparse;
 use crate::shared_vec::SharedVec;
 use crate::time::Instant;
 
-/// The fate of a value.
+/// The history of one value.
 #[derive(Clone, Copy, Debug, Default)]
 pub(in crate::laws) struct Value {
-    /// An application handed it to a producer.
+    /// Whether an application passed it to a producer.
     pub(in crate::laws) sent: bool,
-    /// It did so to an idempotent one.
+    /// Whether that producer was idempotent.
     pub(in crate::laws) idempotent: bool,
-    /// The producer has at most one request under way.
+    /// Whether the producer allows only one request in flight.
     pub(in crate::laws) single_file: bool,
-    /// It was reported that it was not written.
+    /// Whether the send definitely failed.
     pub(in crate::laws) failed: bool,
-    /// When its producer told its fate, whichever.
+    /// The time at which the send completed, with any outcome.
     pub(in crate::laws) resolved: Option<Instant>,
-    /// When it was sent.
+    /// Time of the send.
     pub(in crate::laws) sent_at: Instant,
-    /// Offset after the last record that was acknowledged by all in-sync replicas when it was sent.
+    /// End offset of the records acknowledged with `acks=all` at the time of the send.
     pub(in crate::laws) floor: u64,
-    /// Which life of which producer sent it.
+    /// The producer process and its incarnation.
     pub(in crate::laws) sender: Option<(ProcessId, u32)>,
     /// The acknowledgement, if there was one.
     pub(in crate::laws) ack: Option<Ack>,
-    /// The newest leader epoch in which a leader acknowledged it.
+    /// The latest leader epoch in which it was acknowledged.
     pub(in crate::laws) acked_in: Option<i32>,
-    /// Some poll returned it.
+    /// Whether any poll returned it.
     pub(in crate::laws) read: bool,
-    /// Where it was last seen.
+    /// The offset at which it was last seen.
     pub(in crate::laws) seen: Option<u64>,
 }
 
-/// How a value was handed to a producer.
+/// Details of a send.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::laws) struct Sent {
     pub(in crate::laws) at: Instant,
-    /// The process and its life.
+    /// The producer process and its incarnation.
     pub(in crate::laws) sender: (ProcessId, u32),
     pub(in crate::laws) idempotent: bool,
     pub(in crate::laws) single_file: bool,
@@ -56,57 +56,57 @@ pub(in crate::laws) struct Ack {
     pub(in crate::laws) acks: Acks,
 }
 
-/// The value at an offset, and who says so.
+/// The value seen at an offset, and how it was seen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::laws) struct Standing {
     pub(in crate::laws) value: ValueId,
     pub(in crate::laws) by: Witness,
 }
 
-/// Who says that a value stands at an offset.
+/// The evidence that a value is at an offset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::laws) enum Witness {
-    /// An acknowledgement of the leader alone.
+    /// An `acks=1` acknowledgement.
     Leader,
-    /// An acknowledgement of the whole ISR.
+    /// An `acks=all` acknowledgement.
     Isr,
-    /// A poll: it lay below a high watermark.
+    /// A poll, so it was below a high watermark.
     Poll,
 }
 
 impl Witness {
-    /// Who told it.
+    /// Describes the evidence for a message.
     pub(in crate::laws) fn words(self) -> &'static str {
         match self {
-            Self::Leader => "an acknowledgement of the leader alone",
-            Self::Isr => "an acknowledgement of the whole ISR",
+            Self::Leader => "an acks=1 acknowledgement",
+            Self::Isr => "an acks=all acknowledgement",
             Self::Poll => "a read",
         }
     }
 }
 
-/// What placing a value at an offset showed.
+/// The result of recording a value at an offset.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::laws) struct Placement {
-    /// What stood there before.
+    /// The value previously seen at that offset.
     pub(in crate::laws) before: Option<Standing>,
-    /// Another offset at which the value still stands.
+    /// Another offset that still holds the same value.
     pub(in crate::laws) elsewhere: Option<u64>,
-    /// The value's fate.
+    /// The value's history.
     pub(in crate::laws) value: Value,
 }
 
 /// The records of a partition.
 #[derive(Clone, Debug, Default)]
 pub(in crate::laws) struct Records {
-    /// Values of a partition are few among those of their producer.
+    /// Sparse, because a partition gets only some of a producer's value ids.
     values: Sparse<Value>,
     standing: Pages<Option<Standing>>,
-    /// Offset after the largest that was ever polled.
+    /// End offset of the furthest poll.
     pub(in crate::laws) read_to: u64,
-    /// Offset after the last record that was acknowledged by all in-sync replicas.
+    /// End offset of the records acknowledged with `acks=all`.
     acked_to: u64,
-    /// The newest end offset told to a consumer.
+    /// The latest end offset reported to a consumer, and when.
     pub(in crate::laws) end: Option<(u64, Instant)>,
     readers: Vec<Reader>,
 }
@@ -115,25 +115,26 @@ pub(in crate::laws) struct Records {
 #[derive(Clone, Debug)]
 struct Reader {
     process: ProcessId,
-    /// Where it goes on.
+    /// Its position.
     offset: u64,
-    /// It got there by reading, not because it was told to go there.
+    /// Whether it reached the position by polling rather than by a reset.
     by_poll: bool,
-    /// Offsets from..to that it left out, as its settings say. Unset for who goes on where others of its group were.
+    /// Offset ranges that its configuration made it skip. `None` if it continues from its group's offset.
     passed_over: Option<Vec<(u64, u64)>>,
-    /// Offset after the largest that it ever read.
+    /// End offset of its furthest poll.
     furthest: u64,
 }
 
 impl Records {
-    /// A life of a producer was given a value.
+    /// Records a send.
     pub(in crate::laws) fn on_send(&mut self, value: ValueId, sent: Sent) {
         let entry = self.values.entry(value.0);
         (entry.sent, entry.idempotent, entry.single_file) = (true, sent.idempotent, sent.single_file);
         (entry.sender, entry.sent_at, entry.floor) = (Some(sent.sender), sent.at, self.acked_to);
     }
 
-    /// Its producer does not know the fate of a value, or knows that it `failed`. Returns whether somebody has read it.
+    /// Records a send that is indeterminate or, if `failed`, definitely failed. Returns whether the value has been
+    /// read.
     pub(in crate::laws) fn on_given_up(&mut self, value: ValueId, at: Instant, failed: bool) -> bool {
         let entry = self.values.entry(value.0);
         entry.resolved.get_or_insert(at);
@@ -141,13 +142,13 @@ impl Records {
         entry.read
     }
 
-    /// A leader acknowledged a value, in that epoch.
+    /// Records that the leader of `epoch` acknowledged a value.
     pub(in crate::laws) fn on_acknowledged(&mut self, value: ValueId, epoch: i32) {
         let acked_in = &mut self.values.entry(value.0).acked_in;
         *acked_in = (*acked_in).max(Some(epoch));
     }
 
-    /// A value was acknowledged. Returns its fate.
+    /// Records an acknowledgement at the producer. Returns the value's history.
     pub(in crate::laws) fn on_ack(&mut self, value: ValueId, ack: Ack) -> Value {
         if let Some(offset) = ack.offset.filter(|_| ack.acks == Acks::All) {
             self.acked_to = self.acked_to.max(offset + 1);
@@ -158,12 +159,12 @@ impl Records {
         *entry
     }
 
-    /// Offset after the last record that was acknowledged by all in-sync replicas.
+    /// Returns the end offset of the records acknowledged with `acks=all`.
     pub(in crate::laws) fn acked_to(&self) -> u64 {
         self.acked_to
     }
 
-    /// `value` stands at `offset`.
+    /// Records that `value` was seen at `offset`.
     pub(in crate::laws) fn place(&mut self, value: ValueId, offset: u64, by: Witness) -> Placement {
         let standing = self.standing.entry(offset);
         let before = *standing;
@@ -180,9 +181,8 @@ impl Records {
         Placement { before, elsewhere, value: fate }
     }
 
-    /// A consumer goes on at `offset`, because it has read up to there or because it was told to. Returns where it would
-    /// have gone on after its last poll, if it was not told otherwise since, and the offset after the largest that it had
-    /// read before.
+    /// Moves a consumer to `offset`, by a poll or a reset. Returns its previous position, if it reached that by
+    /// polling, and the end offset of its furthest earlier poll.
     pub(in crate::laws) fn move_to(&mut self, consumer: ProcessId, offset: u64, by_poll: bool) -> (Option<u64>, u64) {
         let reader = self.reader(consumer);
         let (before, furthest) = (reader.by_poll.then_some(reader.offset), reader.furthest);
@@ -193,7 +193,7 @@ impl Records {
         (before, furthest)
     }
 
-    /// A consumer goes on at `to`; its settings said so, and what lies between `from` and there is not for it.
+    /// Resets a consumer to `to` according to its configuration. It need not read `from..to`.
     pub(in crate::laws) fn reset(&mut self, consumer: ProcessId, from: u64, to: u64) {
         self.move_to(consumer, to, false);
         let passed_over = self.reader(consumer).passed_over.get_or_insert_default();
@@ -202,13 +202,13 @@ impl Records {
         }
     }
 
-    /// A consumer begins anew and will hear where.
+    /// Clears a consumer's position for a new assignment.
     pub(in crate::laws) fn assign(&mut self, consumer: ProcessId) {
         let reader = self.reader(consumer);
         *reader = Reader { furthest: reader.furthest, ..Reader::new(consumer) };
     }
 
-    /// Whether every consumer that was told where to begin left the offset out.
+    /// Returns whether every consumer with a known start position skipped this offset.
     pub(in crate::laws) fn is_passed_over(&self, offset: u64) -> bool {
         let mut told = self.readers.iter().filter_map(|reader| reader.passed_over.as_ref()).peekable();
         told.peek().is_some() && told.all(|spans| spans.iter().any(|(from, to)| (*from..*to).contains(&offset)))
@@ -222,12 +222,12 @@ impl Records {
         &mut self.readers[index]
     }
 
-    /// The newest end offset and when it was told, if some consumer has read up to it.
+    /// Returns the latest end offset and when it was reported, if some consumer has read up to it.
     pub(in crate::laws) fn caught_up(&self) -> Option<(u64, Instant)> {
         self.end.filter(|(end, _)| self.readers.iter().any(|reader| reader.offset >= *end))
     }
 
-    /// Whether the value stands at `offset`, as far as anybody has said.
+    /// Returns whether `value` is the one last seen at `offset`.
     pub(in crate::laws) fn stands_at(&self, value: ValueId, offset: u64) -> bool {
         self.standing.get(offset).is_some_and(|standing| standing.value == value)
     }

@@ -1,14 +1,14 @@
-//! A table from sparse numbers to small values, in shared pages: a page holds what was written and nothing else, however
-//! far apart the numbers lie.
+//! A map from sparse integers to small values, stored in shared pages. A page holds only written entries, however far
+//! apart their keys are.
 
 use triomphe::Arc;
 
 use crate::sorted_set;
 
-/// Numbers in order, and their values. They lie apart, so that a search touches no value: most are cold memory.
+/// Sorted keys and their values, stored separately so that a search touches no values, most of which are cold.
 #[derive(Clone, Debug)]
 struct Page<T> {
-    /// As many count as there are values.
+    /// Only the first `values.len()` are valid.
     numbers: [u64; PAGE],
     values: Vec<T>,
 }
@@ -21,7 +21,7 @@ impl<T: Copy + Default> Page<T> {
         Self { numbers: [number; PAGE], values }
     }
 
-    /// Where a number stands, or else where it belongs.
+    /// Returns the index of `number`, or the index at which to insert it.
     fn place(&self, number: u64) -> Result<usize, usize> {
         sorted_set::place(&self.numbers[..self.values.len()], number, |number| *number)
     }
@@ -42,13 +42,12 @@ impl<T: Copy + Default> Page<T> {
     }
 }
 
-/// A table whose clones share all pages but those written afterwards. Numbers come from a few counters, and a new one is
-/// mostly the largest of its counter so far.
+/// A copy-on-write paged table. Keys come from a few counters, and a new key is usually its counter's largest.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct Sparse<T> {
-    /// In order, none empty, each with its first number.
+    /// Non-empty pages in key order, each with its first key.
     pages: Vec<(u64, Arc<Page<T>>)>,
-    /// Which page a counter used last: most likely the one that it uses next. Counters of producers are 2^40 apart.
+    /// The page that each counter used last, and probably uses next. Producers' counters are 2^40 apart.
     recent: [u32; COUNTERS],
 }
 
@@ -59,7 +58,7 @@ impl<T> Default for Sparse<T> {
 }
 
 impl<T: Copy + Default> Sparse<T> {
-    /// The value of `number`, to be written; the default if it never was.
+    /// Returns a mutable reference to the value of `number`, inserting the default if needed.
     pub(in crate::laws) fn entry(&mut self, number: u64) -> &mut T {
         let counter = (number >> 40) as usize % COUNTERS;
         let at = self.page_for(number, self.recent[counter] as usize);
@@ -82,7 +81,7 @@ impl<T: Copy + Default> Sparse<T> {
         self.pages.iter().flat_map(|(_, page)| page.numbers.iter().copied().zip(&page.values))
     }
 
-    /// The last page that begins at the number or before it, or else the first one; `likely` is looked at before all others.
+    /// Returns the last page that starts at or before `number`, or else the first. Tries `likely` first.
     fn page_for(&self, number: u64, likely: usize) -> usize {
         let begins_behind = |at: usize| self.pages.get(at).is_none_or(|(first, _)| *first > number);
         if !begins_behind(likely) && begins_behind(likely + 1) {
@@ -91,7 +90,7 @@ impl<T: Copy + Default> Sparse<T> {
         self.pages.partition_point(|(first, _)| *first <= number).saturating_sub(1)
     }
 
-    /// Puts a number into a page, or behind what lies before it in a full one. Returns its place.
+    /// Inserts a key into a page, splitting the page if it is full. Returns the page and index.
     fn insert(&mut self, at: usize, index: usize, number: u64) -> (usize, usize) {
         if index == PAGE {
             // A counter that has filled one page fills the next.
@@ -100,7 +99,7 @@ impl<T: Copy + Default> Sparse<T> {
         }
         let (first, page) = &mut self.pages[at];
         let page = Arc::make_mut(page);
-        // What lies behind belongs to another counter, so that this one has room to grow.
+        // The later keys belong to another counter; splitting here leaves this one room to grow.
         let rest = (page.values.len() == PAGE).then(|| page.split_off(index));
         page.insert(index, number);
         *first = (*first).min(number);
@@ -113,18 +112,18 @@ impl<T: Copy + Default> Sparse<T> {
 
 /// Counters whose last pages are remembered.
 const COUNTERS: usize = 8;
-/// Values of a page: what the first write after a clone copies.
+/// Entries per page, which is how many the first write after a clone copies.
 const PAGE: usize = 16;
 
 #[test]
-fn it_does_what_a_tree_does_and_a_clone_is_not_disturbed() {
+fn behaves_like_a_btree_map_and_clones_are_independent() {
     let (mut table, mut tree) = (Sparse::<u64>::default(), std::collections::BTreeMap::new());
     let mut write = |table: &mut Sparse<u64>, number: u64, value: u64| {
         *table.entry(number) = value;
         tree.insert(number, value);
         assert!(table.iter().map(|(number, value)| (number, *value)).eq(tree.iter().map(|(n, v)| (*n, *v))));
     };
-    // Three counters by turns, with gaps; then what lies in between, and before all.
+    // Three interleaved counters with gaps, then keys between and before them.
     for n in 0..200 {
         [7 << 40, 0, 9].iter().enumerate().for_each(|(i, base)| write(&mut table, base + 97 * n + i as u64, n));
     }

@@ -1,22 +1,22 @@
-//! In which order each ZooKeeper server delivered transactions, against what other servers delivered before them.
+//! The order in which each ZooKeeper server delivered transactions, compared with the other servers.
 //!
-//! Delivered is what a server applied to its tree and has told. What it applies ahead of the commits while it elects is told
-//! once it serves, so that a tail which its new leader does not hold is never delivered.
+//! A transaction is delivered once a server has applied it and reported that. Uncommitted transactions applied during
+//! an election are reported only when the server serves, so a tail that its new leader lacks is never delivered.
 
 use crate::id::Zxid;
 use crate::laws::views::zk_history::ZkHistory;
 
-/// A delivery with what lies before it.
+/// A delivery and its context.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::laws) struct Delivery {
     pub(in crate::laws) zxid: Zxid,
-    /// What the same server delivered before it.
+    /// The same server's previous delivery.
     pub(in crate::laws) prev: Zxid,
     /// Whether another server had delivered it.
     pub(in crate::laws) known: bool,
     /// The last transaction before it that others delivered and this server did not.
     pub(in crate::laws) lacks: Option<Zxid>,
-    /// A transaction that this server delivered before it, and others, who are further, did not.
+    /// An earlier transaction that this server delivered but servers that are further ahead did not.
     pub(in crate::laws) alone: Option<Zxid>,
 }
 
@@ -31,7 +31,7 @@ struct Server {
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct ZkDeliveries {
     servers: Vec<Server>,
-    /// Whether any server lacks something, or is alone with something: only then is an orderly delivery worth a look.
+    /// Whether any server has diverged. Consecutive deliveries need checking only then.
     parted: bool,
 }
 
@@ -40,22 +40,22 @@ impl ZkDeliveries {
         Self { servers: vec![Server::default(); servers], parted: false }
     }
 
-    /// What server number `server` delivered last.
+    /// Returns the last transaction that a server delivered.
     pub(in crate::laws) fn last(&self, server: usize) -> Zxid {
         self.servers[server].last
     }
 
-    /// A server other than `server` that is alone with a transaction, and the transaction.
+    /// Returns a transaction that only one server, other than `server`, has delivered.
     pub(in crate::laws) fn other_alone(&self, server: usize) -> Option<Zxid> {
         let others = self.servers.iter().enumerate().filter(|(other, _)| *other != server);
         others.filter(|_| self.parted).find_map(|(_, other)| other.alone)
     }
 
-    /// Server number `server` delivers `zxid`, which `history` does not know of yet.
+    /// Records that a server delivers `zxid`. Call before `history` is updated.
     pub(in crate::laws) fn on_apply(&mut self, server: usize, zxid: Zxid, history: &ZkHistory) -> Delivery {
         let state = &mut self.servers[server];
         let prev = std::mem::replace(&mut state.last, zxid);
-        // Zxids of a leader are consecutive: nothing can lie in between.
+        // A leader's zxids are consecutive, so nothing was skipped.
         if !self.parted && zxid.counter() > 1 && prev.next() == zxid {
             return Delivery { zxid, prev, known: false, lacks: None, alone: None };
         }
@@ -70,7 +70,7 @@ impl ZkDeliveries {
         Delivery { zxid, prev, known, lacks, alone }
     }
 
-    /// The server's tree was replaced by one that ends at `zxid`.
+    /// Records that a server's tree was replaced by one that ends at `zxid`.
     pub(in crate::laws) fn on_reset(&mut self, server: usize, zxid: Zxid) {
         self.servers[server] = Server { last: zxid, ..Server::default() };
     }

@@ -1,17 +1,17 @@
-//! What the disk of each ZooKeeper server holds, against what the server has vouched for.
+//! The durable state of each ZooKeeper server, compared with what it has acknowledged.
 
 use crate::id::Zxid;
 
-/// What one server's disk holds and what depends on it.
+/// One server's durable and acknowledged zxids.
 #[derive(Clone, Copy, Debug, Default)]
 pub(in crate::laws) struct ZkDisk {
     /// An fsync has covered everything up to here.
     pub(in crate::laws) durable: Zxid,
     /// The server has acknowledged everything up to here.
     pub(in crate::laws) acknowledged: Zxid,
-    /// `currentEpoch`, and the end of the history that its leader gave for it.
+    /// `currentEpoch`, and the last zxid of that epoch's initial history.
     pub(in crate::laws) epoch: (u32, Zxid),
-    /// The server came back with an empty disk and has not been given since what was committed.
+    /// Whether the server restarted with an empty disk and has not yet received the committed history.
     pub(in crate::laws) forgot: bool,
 }
 
@@ -28,24 +28,24 @@ impl ZkDisk {
         self.epoch = (epoch, history);
     }
 
-    /// The disk is gone, and with it what the server owed.
+    /// Resets the state after the disk was lost.
     pub(in crate::laws) fn on_lost(&mut self) {
         *self = Self { forgot: true, ..Self::default() };
     }
 
-    /// What was cut is owed no longer.
+    /// Handles a truncation. Truncated transactions need no longer be durable.
     pub(in crate::laws) fn on_truncate(&mut self, zxid: Zxid) {
         self.durable = self.durable.min(zxid);
         self.owe_no_more_than(zxid);
     }
 
-    /// The server has started and found `zxid` at the end of its log.
+    /// Handles a server that started with a log ending at `zxid`.
     pub(in crate::laws) fn on_loaded(&mut self, zxid: Zxid, durable: Zxid) {
         self.durable = durable;
         self.owe_no_more_than(zxid);
     }
 
-    /// What is lost has been told.
+    /// Lowers the acknowledged zxids to `zxid`, so that a loss is reported only once.
     pub(in crate::laws) fn owe_no_more_than(&mut self, zxid: Zxid) {
         self.acknowledged = self.acknowledged.min(zxid);
         self.epoch.1 = self.epoch.1.min(zxid);

@@ -1,9 +1,9 @@
-//! Which transactions ZooKeeper has committed, as far as observations tell.
+//! The transactions that ZooKeeper has committed, as far as observed.
 //!
-//! A transaction counts as committed once a leader counted a quorum for it or for a later one, or once a leader was
-//! established whose log holds it: a quorum then has that log on disk (NEWLEADER acknowledged). Being applied by a server
-//! is not enough, since a server that fast-forwards its tree, or restarts, also applies an uncommitted tail of its log; and
-//! a tail that the next established leader does not hold is dead, however late a server still applies it.
+//! A transaction is committed once a leader has a quorum of ACKs for it or a later one, or once a leader whose log has
+//! it is established (a quorum acknowledged NEWLEADER). Being applied is not enough, since a server that fast-forwards
+//! its tree or restarts also applies its uncommitted tail. A tail that the next established leader lacks is dead, even
+//! if a server applies it later.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,23 +15,23 @@ use crate::zk::protocol::Txn;
 /// The committed history.
 #[derive(Clone, Debug, Default)]
 pub(in crate::laws) struct ZkHistory {
-    /// All up to here is committed, unless it is dead.
+    /// Every transaction up to here is committed, unless it is dead.
     bound: Zxid,
-    /// Largest zxid for which a leader of the epoch counted a quorum, by epoch.
+    /// The highest zxid committed by each epoch's leader, in epoch order.
     commits: Vec<(u32, Zxid)>,
-    /// Established leaders: their epoch and the end of the history that they began with, by epoch.
+    /// The epoch and initial last zxid of each established leader, in epoch order.
     established: Vec<(u32, Zxid)>,
-    /// Committed transactions that were applied somewhere, with the digest of all up to each.
+    /// Committed transactions that some server has applied, each with a cumulative digest.
     committed: SharedLog<(Zxid, u64)>,
     /// Applied somewhere, not yet committed.
     tail: BTreeMap<Zxid, Tail>,
     /// Per server the index in `committed` at which its next transaction is expected.
     cursors: Vec<usize>,
-    /// Committed transactions that nobody took over yet, in order.
+    /// Committed transactions not yet applied to the store view, in order.
     pub(in crate::laws) ready: Vec<Arc<Txn>>,
-    /// Comparisons of a server's digest with the committed one since the last look.
+    /// Digest comparisons since they were last counted.
     pub(in crate::laws) compared: u64,
-    /// Those that failed.
+    /// Comparisons that failed.
     pub(in crate::laws) conflicts: Vec<Conflict>,
 }
 
@@ -41,7 +41,7 @@ struct Tail {
     applied: Vec<(ProcessId, u64)>,
 }
 
-/// A server applied another history than the committed one.
+/// A server's history differs from the committed one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::laws) struct Conflict {
     pub(in crate::laws) process: ProcessId,
@@ -65,8 +65,8 @@ impl ZkHistory {
         self.commits.iter().rev().find(|(e, _)| *e == epoch).map(|(_, zxid)| *zxid)
     }
 
-    /// The last transaction before `zxid` that is committed and delivered, or delivered and may become so; and whether
-    /// `zxid` itself is.
+    /// Returns the last delivered transaction before `zxid` that is or may become committed, and whether `zxid` itself
+    /// is such a transaction.
     pub(in crate::laws) fn place(&self, zxid: Zxid) -> (Zxid, bool) {
         let index = self.committed.partition_point(|_, (z, _)| z < zxid);
         let before = index.checked_sub(1).and_then(|at| self.committed.get(at)).map_or(Zxid::ZERO, |(z, _)| z);
@@ -86,7 +86,7 @@ impl ZkHistory {
         self.committed.get(self.committed.partition_point(|_, (z, _)| z <= zxid)).map(|(z, _)| z)
     }
 
-    /// The last transaction that server number `server` has delivered and that is committed, as far as they were compared.
+    /// Returns the last committed transaction that a server has delivered, as far as compared.
     pub(in crate::laws) fn delivered_by(&self, server: usize) -> Option<Zxid> {
         self.committed.get(self.cursors[server].checked_sub(1)?).map(|(z, _)| z)
     }
@@ -97,19 +97,19 @@ impl ZkHistory {
         self.is_dead(zxid) || passed && !self.place(zxid).1
     }
 
-    /// The first established leader after `epoch`, with the end of the history that it began with.
+    /// Returns the epoch and initial last zxid of the first established leader after `epoch`.
     pub(in crate::laws) fn established_after(&self, epoch: u32) -> Option<(u32, Zxid)> {
         self.established.iter().find(|(e, _)| *e > epoch).copied()
     }
 
-    /// Epochs and ends, for the state of a violation.
+    /// Describes the history for a violation.
     pub(in crate::laws) fn summary(&self) -> String {
         let established: Vec<String> =
             self.established.iter().map(|(e, last)| format!("epoch {e} from {last}")).collect();
         format!("committed up to {}, established leaders: {}", self.bound, established.join(", "))
     }
 
-    /// A leader of `epoch` counted a quorum for `zxid`.
+    /// Records that the leader of `epoch` committed `zxid`.
     pub(in crate::laws) fn on_commit(&mut self, zxid: Zxid, epoch: u32) {
         match self.commits.iter_mut().rev().find(|(e, _)| *e <= epoch) {
             Some((e, largest)) if *e == epoch => *largest = zxid.max(*largest),
@@ -121,7 +121,7 @@ impl ZkHistory {
         self.advance(zxid);
     }
 
-    /// A server that leads in `epoch` began to serve with a log up to `last`.
+    /// Records that the leader of `epoch` started serving with a log up to `last`.
     pub(in crate::laws) fn on_established(&mut self, epoch: u32, last: Zxid) {
         let index = self.established.partition_point(|(e, _)| *e < epoch);
         if self.established.get(index).is_none_or(|(e, _)| *e != epoch) {
@@ -134,8 +134,8 @@ impl ZkHistory {
         self.advance(last);
     }
 
-    /// Server number `server`, running as `process`, applied `txn`; `digest` covers all that it has applied. Returns
-    /// whether that equals what another server applied.
+    /// Records that a server applied `txn`, with `digest` covering everything that it has applied. Returns whether that
+    /// matches another server.
     pub(in crate::laws) fn on_apply(&mut self, server: usize, process: ProcessId, txn: &Arc<Txn>, digest: u64) -> bool {
         let zxid = txn.zxid;
         if let Some(equal) = self.compare(server, process, zxid, digest) {
@@ -155,12 +155,12 @@ impl ZkHistory {
         false
     }
 
-    /// Server number `server`, running as `process`, replaced its tree by one that ends at `zxid`.
+    /// Checks a server that replaced its tree by one that ends at `zxid`.
     pub(in crate::laws) fn on_reset(&mut self, server: usize, process: ProcessId, zxid: Zxid, digest: u64) {
         self.compare(server, process, zxid, digest);
     }
 
-    /// Compares with the committed history; nothing if `zxid` is not in it.
+    /// Compares a digest with the committed history. Returns `None` if `zxid` is not in it.
     fn compare(&mut self, server: usize, process: ProcessId, zxid: Zxid, digest: u64) -> Option<bool> {
         let expected = self.cursors[server];
         let index = match self.committed.get(expected) {

@@ -1,4 +1,4 @@
-//! The znodes after the committed transactions: which exist, and which content each version of them stood for.
+//! The znodes after the committed transactions: which exist, and the data of each version.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -6,19 +6,19 @@ use std::sync::Arc;
 use crate::fingerprint::Fingerprint;
 use crate::zk::protocol::{Txn, TxnBody};
 
-/// A committed write that does not fit to the state it meets.
+/// A committed write that is inconsistent with the current state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::laws) enum Misfit {
-    /// The leader that proposed it had checked it against another state.
+    /// The leader validated it against a different state.
     Condition { path: Arc<str>, what: String },
-    /// Its version stood for another content before.
+    /// The same version had different data before.
     Content { path: Arc<str>, version: i32 },
 }
 
 #[derive(Clone, Debug, Default)]
 struct Znode {
     exists: bool,
-    /// The first version that was seen of it.
+    /// The first observed version.
     first: i32,
     /// Digests of its contents, by version from `first`.
     contents: Vec<u64>,
@@ -34,7 +34,7 @@ impl Znode {
     }
 }
 
-/// See the module.
+/// All observed znodes, by path.
 #[derive(Clone, Debug, Default)]
 pub(in crate::laws) struct ZkNodes {
     nodes: Arc<BTreeMap<Arc<str>, Znode>>,
@@ -77,7 +77,7 @@ impl ZkNodes {
         match Arc::make_mut(&mut self.nodes).get_mut(path) {
             Some(node) => {
                 if node.exists {
-                    out.push(misfit(path, "it was created, but existed".to_owned()));
+                    out.push(misfit(path, "it was created, but already existed".to_owned()));
                 }
                 *node = Znode { exists: true, first: 0, contents };
             }
@@ -91,7 +91,7 @@ impl ZkNodes {
     fn set(&mut self, path: &Arc<str>, data: &str, version: i32, out: &mut Vec<Misfit>) -> u64 {
         let content = Fingerprint::of(&data);
         let Some(node) = Arc::make_mut(&mut self.nodes).get_mut(path) else {
-            // Its creation was not seen: begins here.
+            // Its creation was not observed, so start tracking it here.
             let node = Znode { exists: true, first: version, contents: vec![content] };
             Arc::make_mut(&mut self.nodes).insert(Arc::clone(path), node);
             return 0;
@@ -100,7 +100,7 @@ impl ZkNodes {
         if !node.exists {
             out.push(misfit(path, format!("version {version} was written, but it did not exist")));
         } else if version != next {
-            out.push(misfit(path, format!("version {version} was written where {next} comes next")));
+            out.push(misfit(path, format!("version {version} was written, but the next version was {next}")));
         }
         if node.content(version).is_some_and(|known| known != content) {
             out.push(Misfit::Content { path: Arc::clone(path), version });
@@ -113,7 +113,7 @@ impl ZkNodes {
         1
     }
 
-    /// Compares a transaction that is not committed, and never will be, with the versions that are.
+    /// Compares a transaction that will never be committed with the committed versions.
     pub(in crate::laws) fn compare(&self, body: &TxnBody, out: &mut Vec<Misfit>) {
         match body {
             TxnBody::SetData { path, data, version } => {

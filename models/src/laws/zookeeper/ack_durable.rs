@@ -1,7 +1,8 @@
-//! Z-ACK-DURABLE: what a ZooKeeper server has acknowledged, by itself or with NEWLEADER, a crash does not take from it.
+//! Z-ACK-DURABLE: a transaction that a ZooKeeper server acknowledged, individually or through NEWLEADER, survives its
+//! crash.
 //!
-//! It is judged when a crash comes: what an fsync has covered until then would survive a power loss, whatever happened to
-//! survive this one. After a crash of the process alone it is judged by what the server finds on its disk.
+//! Checked at each crash. After a host crash only fsynced transactions count, whatever happened to survive. After a
+//! process crash, the log that the server loads counts.
 
 use crate::id::Zxid;
 use crate::laws::ledger::{Law, Ledger, Permit};
@@ -10,15 +11,17 @@ use crate::laws::views::zk_disks::ZkDisk;
 
 pub(in crate::laws) const SOURCE: &str = "ZOOKEEPER-3911, ZOOKEEPER-4646; Remix (EuroSys '25), CommittedLogDurability";
 
-/// Judges a crash of a server that leaves it its log up to `left`.
+/// Checks a server crash that leaves its log up to `left`.
 pub(in crate::laws) fn judge(disk: &ZkDisk, left: Zxid, views: Views<'_>, ledger: &mut Ledger) {
     let acknowledged = disk.acknowledged;
     ledger.judged(Law::AckDurable, u64::from(acknowledged > Zxid::ZERO));
     if left < acknowledged {
         let permit = (!views.roster.facts.force_sync).then_some(Permit::NoForceSync);
         ledger.breach(Law::AckDurable, permit, views.at, views.process, || {
-            let what =
-                format!("{} acknowledged up to {acknowledged}, but is sure of {left} after a crash", views.who());
+            let what = format!(
+                "{} acknowledged up to {acknowledged}, but its log was durable only up to {left} when it crashed",
+                views.who()
+            );
             (what, views.history.summary())
         });
     }

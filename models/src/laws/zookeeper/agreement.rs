@@ -1,4 +1,4 @@
-//! Z-AGREEMENT: of two transactions that two ZooKeeper servers delivered, one server at least delivered both.
+//! Z-AGREEMENT: if two ZooKeeper servers each deliver a transaction, at least one of them delivers both.
 
 use crate::id::Zxid;
 use crate::laws::ledger::{Law, Ledger};
@@ -7,7 +7,7 @@ use crate::laws::views::zk_deliveries::Delivery;
 
 pub(in crate::laws) const SOURCE: &str = "ZooKeeper's TLA+ specification, Agreement";
 
-/// Judges a delivery; `other_alone` is a transaction with which another server is alone.
+/// Checks a delivery. `other_alone` is a transaction that only one other server has delivered.
 pub(in crate::laws) fn judge(delivery: &Delivery, other_alone: Option<Zxid>, views: Views<'_>, ledger: &mut Ledger) {
     ledger.judged(Law::Agreement, 1);
     let Delivery { zxid, known, lacks, .. } = *delivery;

@@ -1,5 +1,5 @@
-//! Z-CAS: writes to ZooKeeper are linearisable: what a leader checked still holds where the write takes effect, so that a
-//! conditional write succeeds only against the newest committed version.
+//! Z-CAS: ZooKeeper writes are linearisable. The state that a leader validated still holds when the write is applied,
+//! so a conditional write succeeds only against the latest committed version.
 
 use crate::id::Zxid;
 use crate::laws::ledger::{Law, Ledger};
@@ -9,7 +9,7 @@ use crate::laws::views::zk_nodes::Misfit;
 pub(in crate::laws) const SOURCE: &str =
     "ZooKeeper's guarantees, linearizable writes; PrepRequestProcessor.getRecordForPath";
 
-/// Judges a committed transaction against the state that it meets.
+/// Checks a committed transaction against the current state.
 pub(in crate::laws) fn judge(zxid: Zxid, writes: u64, misfits: &[Misfit], views: Views<'_>, ledger: &mut Ledger) {
     ledger.judged(Law::Cas, writes);
     for misfit in misfits {

@@ -1,5 +1,5 @@
-//! Z-COMMITTED-MONOTONIC: ZooKeeper's committed log only grows: a leader counts quorums in order, and no server cuts a
-//! committed transaction from its log for good.
+//! Z-COMMITTED-MONOTONIC: ZooKeeper's committed log only grows. A leader commits in order, and no server permanently
+//! truncates a committed transaction.
 
 use crate::id::Zxid;
 use crate::laws::ledger::{Law, Ledger};
@@ -7,20 +7,21 @@ use crate::laws::views::Views;
 
 pub(in crate::laws) const SOURCE: &str = "Remix (EuroSys '25), CommittedLogMonotonicity";
 
-/// Judges that the leader of `epoch` counted a quorum for `zxid`.
+/// Checks a commit of `zxid` by the leader of `epoch`.
 pub(in crate::laws) fn on_commit(zxid: Zxid, epoch: u32, views: Views<'_>, ledger: &mut Ledger) {
     ledger.judged(Law::CommittedMonotonic, 1);
     if let Some(last) = views.history.committed_in(epoch).filter(|last| zxid < *last) {
         ledger.breach(Law::CommittedMonotonic, None, views.at, views.process, || {
-            (format!("{} commits {zxid} after {last}", views.who()), views.history.summary())
+            (format!("{} committed {zxid} after {last}", views.who()), views.history.summary())
         });
     }
 }
 
-/// Judges that a server, which has delivered up to `delivered`, cut its log on the order of the leader of `epoch`: it went up to
-/// `from`, and ends with `to` now. What was committed in an earlier epoch that leader holds from the beginning. What is of its own
-/// epoch it may have committed since it gave the order, and sends again behind it; a server that has delivered it has been told
-/// of the commit before.
+/// Checks a truncation from `from` to `to`, requested by the leader of `epoch`, at a server that has delivered up to
+/// `delivered`.
+///
+/// That leader has all commits of earlier epochs from the start. It may have committed a transaction of its own epoch
+/// after the request and will resend it, so truncating that is a violation only if the server has delivered it.
 pub(in crate::laws) fn on_truncate(
     (from, to): (Zxid, Zxid),
     epoch: u32,
@@ -32,7 +33,8 @@ pub(in crate::laws) fn on_truncate(
     let earlier = views.history.delivered_after(to).filter(|zxid| zxid.epoch() < epoch);
     if let Some(lost) = delivered.filter(|zxid| *zxid > to).or(earlier).filter(|zxid| *zxid <= from) {
         ledger.breach(Law::CommittedMonotonic, None, views.at, views.process, || {
-            let what = format!("{} cuts its log from {from} to {to}, and {lost} with it", views.who());
+            let what =
+                format!("{} truncated its log from {from} to {to}, removing committed transaction {lost}", views.who());
             (what, views.history.summary())
         });
     }

@@ -1,4 +1,4 @@
-//! Z-EPHEMERAL-GONE: once the end of a session is applied, no node of it remains, and none is created for it.
+//! Z-EPHEMERAL-GONE: once a session's close is applied, it has no ephemeral znodes, and none is created for it.
 
 use crate::id::{SessionId, Zxid};
 use crate::laws::ledger::{Law, Ledger};
@@ -6,18 +6,18 @@ use crate::laws::views::Views;
 
 pub(in crate::laws) const SOURCE: &str = "ZOOKEEPER-2355; DataTree.killSession";
 
-/// Judges that a server has applied the end of `session`.
+/// Checks a server that applied the close of `session`.
 pub(in crate::laws) fn on_closed(session: SessionId, zxid: Zxid, left: u32, views: Views<'_>, ledger: &mut Ledger) {
     ledger.judged(Law::EphemeralGone, 1);
     if left > 0 {
         ledger.breach(Law::EphemeralGone, None, views.at, views.process, || {
-            let what = format!("{} still holds {left} nodes of session {session}", views.who());
+            let what = format!("{} still has ephemeral znodes of closed session {session} ({left} left)", views.who());
             (what, format!("the session was closed by {zxid}"))
         });
     }
 }
 
-/// Judges that a node was created for a session that had ended.
+/// Reports an ephemeral znode created for an ended session.
 pub(in crate::laws) fn on_orphan(path: &str, session: SessionId, zxid: Zxid, views: Views<'_>, ledger: &mut Ledger) {
     ledger.judged(Law::EphemeralGone, 1);
     ledger.breach(Law::EphemeralGone, None, views.at, views.process, || {

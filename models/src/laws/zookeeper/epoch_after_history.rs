@@ -1,7 +1,7 @@
-//! Z-EPOCH-AFTER-HISTORY: a ZooKeeper server that has stored an epoch holds the committed history with which that epoch
-//! began; else it would win an election by the epoch alone.
+//! Z-EPOCH-AFTER-HISTORY: a ZooKeeper server that has persisted an epoch also has that epoch's initial history.
+//! Otherwise it could win an election on the epoch alone.
 //!
-//! It is judged when a crash comes, as Z-ACK-DURABLE is.
+//! Checked at each crash, like Z-ACK-DURABLE.
 
 use crate::id::Zxid;
 use crate::laws::ledger::{Law, Ledger, Permit};
@@ -10,7 +10,7 @@ use crate::laws::views::zk_disks::ZkDisk;
 
 pub(in crate::laws) const SOURCE: &str = "ZOOKEEPER-4643";
 
-/// Judges a crash of a server that leaves it its log up to `left`.
+/// Checks a server crash that leaves its log up to `left`.
 pub(in crate::laws) fn judge(disk: &ZkDisk, left: Zxid, views: Views<'_>, ledger: &mut Ledger) {
     let (epoch, history) = disk.epoch;
     ledger.judged(Law::EpochAfterHistory, u64::from(epoch > 0));
@@ -18,7 +18,8 @@ pub(in crate::laws) fn judge(disk: &ZkDisk, left: Zxid, views: Views<'_>, ledger
         let permit = (!views.roster.facts.force_sync).then_some(Permit::NoForceSync);
         ledger.breach(Law::EpochAfterHistory, permit, views.at, views.process, || {
             let what = format!(
-                "{} has stored epoch {epoch}, whose history goes up to {history}, but is sure of {left} after a crash",
+                "{} persisted epoch {epoch}, whose history ends at {history}, but its log was durable only up \
+                 to {left} when it crashed",
                 views.who()
             );
             (what, views.history.summary())

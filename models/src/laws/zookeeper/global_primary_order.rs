@@ -6,13 +6,13 @@ use crate::laws::views::zk_deliveries::Delivery;
 
 pub(in crate::laws) const SOURCE: &str = "ZooKeeper's TLA+ specification, GlobalPrimaryOrder";
 
-/// Judges a delivery.
+/// Checks a delivery.
 pub(in crate::laws) fn judge(delivery: &Delivery, views: Views<'_>, ledger: &mut Ledger) {
     ledger.judged(Law::GlobalPrimaryOrder, 1);
     let Delivery { zxid, prev, .. } = *delivery;
     if zxid.epoch() < prev.epoch() {
         ledger.breach(Law::GlobalPrimaryOrder, None, views.at, views.process, || {
-            (format!("{} delivers {zxid} after {prev} of a newer epoch", views.who()), views.history.summary())
+            (format!("{} delivered {zxid} after {prev} of a newer epoch", views.who()), views.history.summary())
         });
     }
 }

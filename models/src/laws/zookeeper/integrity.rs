@@ -1,4 +1,4 @@
-//! Z-INTEGRITY: what a ZooKeeper server delivers was proposed by a leader, as it is.
+//! Z-INTEGRITY: a ZooKeeper server delivers only transactions that a leader proposed, unmodified.
 
 use crate::fingerprint::Fingerprint;
 use crate::id::Zxid;
@@ -9,7 +9,7 @@ use crate::zk::protocol::Txn;
 
 pub(in crate::laws) const SOURCE: &str = "ZooKeeper's TLA+ specification, Integrity";
 
-/// What leaders proposed.
+/// The leaders' proposals.
 #[derive(Clone, Debug, Default)]
 pub(in crate::laws) struct Integrity {
     /// Digest of each proposal by its zxid; 0 where there is none.
@@ -21,15 +21,18 @@ impl Integrity {
         *self.proposed.entry(zxid.0) = content.max(1);
     }
 
-    /// Judges a transaction that a server delivers. One that equals what another server delivered need not be judged again.
+    /// Checks a delivered transaction. One that matches another server's delivery need not be checked again.
     pub(in crate::laws) fn judge(&self, txn: &Txn, views: Views<'_>, ledger: &mut Ledger) {
         ledger.judged(Law::Integrity, 1);
         let proposed = self.proposed.get(txn.zxid.0);
         if proposed != Fingerprint::of(txn).max(1) {
             ledger.breach(Law::Integrity, None, views.at, views.process, || {
-                let how =
-                    if proposed == 0 { "which nobody proposed" } else { "which was proposed with another content" };
-                (format!("{} delivers {}, {how}", views.who(), txn.zxid), views.history.summary())
+                let how = if proposed == 0 {
+                    "which was never proposed"
+                } else {
+                    "which was proposed with different content"
+                };
+                (format!("{} delivered {}, {how}", views.who(), txn.zxid), views.history.summary())
             });
         }
     }

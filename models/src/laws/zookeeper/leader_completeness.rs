@@ -1,5 +1,5 @@
-//! Z-LEADER-COMPLETENESS: the log of an established ZooKeeper leader holds every transaction that was committed in an
-//! earlier epoch. That its earlier transactions are the right ones too is seen by Z-PREFIX as soon as it commits.
+//! Z-LEADER-COMPLETENESS: an established ZooKeeper leader's log has every transaction committed in an earlier epoch.
+//! Z-PREFIX checks their content once it commits.
 
 use crate::id::Zxid;
 use crate::laws::ledger::{Law, Ledger};
@@ -8,8 +8,8 @@ use crate::laws::views::Views;
 pub(in crate::laws) const SOURCE: &str =
     "Remix (EuroSys '25), LeaderCompleteness; ZOOKEEPER-4643, ZOOKEEPER-4646, ZOOKEEPER-4685";
 
-/// Judges that a leader of `epoch` begins to serve with a log up to `last`. Commits of later epochs do not concern it: it
-/// may be an old leader whose acknowledgements were long under way.
+/// Checks a leader of `epoch` that starts serving with a log up to `last`. Commits of later epochs are ignored: it may
+/// be an old leader whose acknowledgements were delayed.
 pub(in crate::laws) fn on_established(epoch: u32, last: Zxid, views: Views<'_>, ledger: &mut Ledger) {
     let Some(committed) = views.history.committed_before(epoch) else { return };
     ledger.judged(Law::LeaderCompleteness, 1);
@@ -22,13 +22,14 @@ pub(in crate::laws) fn on_established(epoch: u32, last: Zxid, views: Views<'_>, 
     }
 }
 
-/// Judges a commit of a leader whose successor is established already.
+/// Checks a commit by a leader whose successor is already established.
 pub(in crate::laws) fn on_commit(zxid: Zxid, epoch: u32, views: Views<'_>, ledger: &mut Ledger) {
     let Some((later, last)) = views.history.established_after(epoch) else { return };
     ledger.judged(Law::LeaderCompleteness, 1);
     if last < zxid {
         ledger.breach(Law::LeaderCompleteness, None, views.at, views.process, || {
-            let what = format!("{zxid} is committed in epoch {epoch}, but the leader of epoch {later} began at {last}");
+            let what =
+                format!("{zxid} was committed in epoch {epoch}, but the leader of epoch {later} started at {last}");
             (what, views.history.summary())
         });
     }

@@ -1,4 +1,4 @@
-//! What the committed records of a metadata log (KRaft mode) mean.
+//! Applies committed records of the KRaft metadata log to the store view.
 
 use std::sync::Arc;
 
@@ -7,16 +7,17 @@ use crate::id::BrokerId;
 use crate::kafka::kraft::records::Record;
 use crate::laws::facts::Roster;
 
-/// How far the log has been read. Every controller tells of every record, and in each of its lives again; the first one counts.
+/// Read position in the metadata log. Every incarnation of every controller reports each record; only the first report
+/// counts.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Read {
     next_offset: u64,
-    /// Brokers that have asked to be let go: their end is not the end of a session.
+    /// Brokers in controlled shutdown, whose fencing is not a session expiry.
     leaving: Vec<BrokerId>,
 }
 
 impl StoreView {
-    /// Applies records that were appended at once, in that epoch, unless they are known; what they mean is pushed on `out`.
+    /// Applies a batch appended in `epoch`, unless it was already applied, and pushes the resulting events to `out`.
     pub(in crate::laws) fn apply_records(
         &mut self,
         base_offset: u64,
@@ -34,7 +35,7 @@ impl StoreView {
         }
     }
 
-    /// The quorum has forgotten what it had committed from `end` on: other records take these places.
+    /// Rewinds to `end` after the quorum lost committed records, which others will replace.
     pub(in crate::laws) fn read_again_from(&mut self, end: u64) {
         self.read.next_offset = self.read.next_offset.min(end);
     }
@@ -77,7 +78,7 @@ impl StoreView {
         }
     }
 
-    /// A broker may lead from now on, or not. To the laws one that is fenced is not registered.
+    /// Fences or unfences a broker. The invariants treat a fenced broker as unregistered.
     fn admit(
         &mut self,
         at: u64,
@@ -87,7 +88,7 @@ impl StoreView {
         out: &mut Vec<StoreEvent>,
     ) {
         if admitted {
-            // Its epoch is the place of its registration, which came earlier.
+            // Its epoch is the offset of its earlier registration record.
             self.take(broker_epoch as u64, StoreChange::Registered(broker), roster, out);
         } else {
             self.take(at, StoreChange::Unregistered(broker), roster, out);

@@ -1,8 +1,8 @@
-//! What a cluster has stored of itself: partition states, registrations, the controller and its epoch.
+//! The cluster's stored metadata: partition states, registrations, the controller and its epoch.
 //!
-//! The view takes one [`StoreChange`] after the other, in the order in which they were stored, and knows of each only its place in that
-//! order, a plain number. Whoever stores the metadata has a reader here that tells the changes: [`znodes`] reads ZooKeeper's transactions,
-//! whose place is the zxid, and [`metadata_log`] the records of KRaft mode, whose place is the offset.
+//! The view applies [`StoreChange`]s in commit order, each with its position in that order. [`znodes`] derives them
+//! from ZooKeeper transactions, where the position is the zxid, and [`metadata_log`] from KRaft records, where it is
+//! the offset.
 
 mod metadata_log;
 mod znodes;
@@ -15,31 +15,31 @@ use crate::id::{BrokerId, SessionId, Topic, TopicPartition, Zxid};
 use crate::kafka::protocol::LeaderAndIsr;
 use crate::laws::facts::Roster;
 
-/// One thing that the stored metadata say from now on.
+/// A change to the stored metadata.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::laws) enum StoreChange {
-    /// A topic exists; of each partition its replicas, preferred leader first.
+    /// A topic, with the replicas of each partition, preferred leader first.
     Topic { topic: Topic, partitions: Vec<(u16, Arc<[BrokerId]>)> },
-    /// A partition's state is this, and these may lead if its ISR is empty.
+    /// A partition's new state, with the replicas that may be elected if its ISR is empty.
     Partition { partition: TopicPartition, state: LeaderAndIsr, reserve: Reserve },
-    /// A broker is registered, perhaps anew. The place of this change is its broker epoch.
+    /// A broker registered. The position of this change is its broker epoch.
     Registered(BrokerId),
-    /// A broker is registered no more.
+    /// A broker's registration ended.
     Unregistered(BrokerId),
     /// This broker is the active controller, or none is.
     Controller(Option<BrokerId>),
     /// A controller was elected in this epoch.
     ControllerEpoch(i32),
-    /// Producer ids were given away.
+    /// A block of producer ids was allocated.
     ProducerIds,
 }
 
-/// Who may lead a partition whose ISR is empty (KIP-966).
+/// The replicas that may be elected if a partition's ISR is empty (KIP-966).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(in crate::laws) struct Reserve {
-    /// Replicas that hold all that is committed.
+    /// Eligible leader replicas (ELR), which have all committed records.
     pub(in crate::laws) eligible: Vec<BrokerId>,
-    /// Without any of those, who led last.
+    /// The last known leader, used if there is no eligible replica.
     pub(in crate::laws) last_known_leader: Option<BrokerId>,
 }
 
@@ -49,12 +49,12 @@ impl Reserve {
     }
 }
 
-/// Something that Kafka's part of the store says now and did not say before.
+/// An event caused by a change to the stored metadata.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::laws) enum StoreEvent {
-    /// A partition's state changed; `reserve` is from before.
+    /// A partition's state changed. The eligible replicas are those before the change.
     PartitionState { partition: usize, before: Option<LeaderAndIsr>, reserve: Reserve, now: LeaderAndIsr },
-    /// A broker's node appeared or went; it is given by its number.
+    /// The registration of the broker with this index was created or removed.
     Registration { broker: usize },
     /// `/controller` changed.
     Controller,
@@ -66,7 +66,7 @@ pub(in crate::laws) enum StoreEvent {
     OrphanCreated { path: Arc<str>, session: SessionId, zxid: Zxid },
 }
 
-/// Kafka's part of the store in numbers: what a dashboard over ZooKeeper would show.
+/// Summary counts of the stored metadata, as a dashboard would show them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct StoreSummary {
     /// Brokers that are registered.
@@ -79,10 +79,10 @@ pub struct StoreSummary {
     pub offline: u64,
     /// Registrations so far, renewed ones included.
     pub registrations: u64,
-    /// Sessions of registered brokers, and of applications with a session of their own, that have expired so far. Whoever
-    /// stops in an orderly way closes its session, which is no expiry.
+    /// Expired sessions so far, of registered brokers and of applications with their own session. A clean shutdown
+    /// closes its session and does not count.
     pub sessions_expired: u64,
-    /// Elections so far that gave a partition another leader.
+    /// Leader changes so far.
     pub leader_changes: u64,
     /// Writes so far that removed a replica from an ISR.
     pub isr_shrinks: u64,
@@ -109,28 +109,28 @@ impl StoreSummary {
     }
 }
 
-/// What is stored, by committed changes. Their places in the order are numbers that rise; 0 is before all of them.
+/// The stored metadata after all committed changes. Positions increase, and 0 precedes all changes.
 #[derive(Clone, Debug)]
 pub(in crate::laws) struct StoreView {
     partitions: Vec<Option<LeaderAndIsr>>,
     reserves: Vec<Reserve>,
     /// Per partition its replicas, preferred leader first.
     assignments: Vec<Option<Arc<[BrokerId]>>>,
-    /// Per broker number the place of its registration.
+    /// The position of each broker's registration, by broker index.
     registered: Vec<Option<u64>>,
     controller: Option<BrokerId>,
-    /// Every controller epoch with the place of its election, oldest first.
+    /// Every controller epoch with the position of its election, oldest first.
     controller_epochs: Vec<(u64, i32)>,
     sessions: Sessions,
     read: Read,
     summary: StoreSummary,
-    /// Per partition the last change of its state.
+    /// The position of each partition's last state change.
     written: Vec<u64>,
-    /// The last change that meant anything to Kafka.
+    /// Position of the last change relevant to Kafka.
     newest: u64,
-    /// The last one that gave producer ids away.
+    /// Position of the last producer id allocation.
     producer_ids: u64,
-    /// The election of the newest controller that has completed its failover.
+    /// Position of the election of the latest controller that completed its failover.
     taken_over: u64,
 }
 
@@ -153,32 +153,32 @@ impl StoreView {
         }
     }
 
-    /// The controller elected in `epoch` has completed its failover.
+    /// Records that the controller of `epoch` completed its failover.
     pub(in crate::laws) fn on_taken_over(&mut self, epoch: i32) {
         let election = self.controller_epochs.iter().rev().find(|(_, stored)| *stored == epoch);
         self.taken_over = self.taken_over.max(election.map_or(0, |(at, _)| *at));
     }
 
-    /// Whether the broker's place in the stored ISR is meant for its present registration: the state was written, or a
-    /// controller was elected and took the state over, after the broker had registered. Before that, the place is its
-    /// earlier life's, and the controller has yet to notice that it ended.
+    /// Returns whether the broker's ISR membership applies to its current registration: since it registered, the state
+    /// was written or a new controller was elected and took it over. Otherwise the membership belongs to an earlier
+    /// incarnation whose end the controller has not yet noticed.
     pub(in crate::laws) fn is_vouched_for(&self, partition: usize, broker: usize) -> bool {
         let vouched = self.written[partition].max(self.taken_over);
         self.registered[broker].is_some_and(|registered| registered < vouched)
     }
 
-    /// Whether anything of Kafka's was written after the place `at`.
+    /// Returns whether any Kafka metadata was written after position `at`.
     pub(in crate::laws) fn is_newer_than(&self, at: u64) -> bool {
         self.newest.max(self.producer_ids) > at
     }
 
-    /// Whether a partition depends on what was written after the place `at`: on its own state, or on the ids of its producers, without
-    /// which a new producer's batches pass for an old one's.
+    /// Returns whether a partition depends on a write after position `at`: its own state, or a producer id allocation,
+    /// without which a new producer's batches would be mistaken for an old one's.
     pub(in crate::laws) fn depends_on(&self, partition: usize, at: u64) -> bool {
         self.written[partition].max(self.producer_ids) > at
     }
 
-    /// All of it in numbers.
+    /// Returns the summary counts.
     pub(in crate::laws) fn summary(&self) -> &StoreSummary {
         &self.summary
     }
@@ -188,7 +188,7 @@ impl StoreView {
         self.partitions[partition].as_ref()
     }
 
-    /// Who may lead a partition beside its ISR.
+    /// Returns a partition's eligible leader replicas and last known leader.
     pub(in crate::laws) fn reserve(&self, partition: usize) -> &Reserve {
         &self.reserves[partition]
     }
@@ -208,17 +208,17 @@ impl StoreView {
         self.registered[broker].map(|at| at as i64)
     }
 
-    /// Whom `/controller` names.
+    /// Returns the stored controller.
     pub(in crate::laws) fn controller(&self) -> Option<BrokerId> {
         self.controller
     }
 
-    /// The controller epoch that was stored before the place `at`.
+    /// Returns the controller epoch stored before position `at`.
     pub(in crate::laws) fn controller_epoch_before(&self, at: u64) -> Option<i32> {
         self.controller_epochs.iter().rev().find(|(election, _)| *election < at).map(|(_, epoch)| *epoch)
     }
 
-    /// Takes the next change, whose place is `at`; what it means is pushed on `out`.
+    /// Applies the next change, at position `at`, and pushes the resulting events to `out`.
     fn take(&mut self, at: u64, change: StoreChange, roster: &Roster, out: &mut Vec<StoreEvent>) {
         let events = out.len();
         match change {

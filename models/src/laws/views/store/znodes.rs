@@ -1,4 +1,4 @@
-//! What ZooKeeper's committed transactions mean to Kafka.
+//! Applies committed ZooKeeper transactions to the store view.
 
 use std::sync::Arc;
 
@@ -9,17 +9,17 @@ use crate::laws::facts::Roster;
 use crate::zk::protocol::{Path, Txn, TxnBody};
 use crate::zk::session_client;
 
-/// Sessions of ZooKeeper that matter to what is stored.
+/// ZooKeeper sessions that affect the stored metadata.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sessions {
-    /// Those that have ended, in order of their ids.
+    /// Ended sessions, sorted by id.
     ended: Vec<SessionId>,
-    /// Those that a ZooKeeper leader found silent, in order of their ids.
+    /// Sessions that a ZooKeeper leader has timed out, sorted by id.
     expiring: Vec<SessionId>,
 }
 
 impl StoreView {
-    /// A ZooKeeper leader proposes to end a session, since its owner is silent.
+    /// Records that a ZooKeeper leader proposes to expire a session.
     pub(in crate::laws) fn on_expiring(&mut self, session: SessionId) {
         if let Err(index) = self.sessions.expiring.binary_search(&session) {
             self.sessions.expiring.insert(index, session);
@@ -31,7 +31,7 @@ impl StoreView {
         self.sessions.ended.binary_search(&session).is_ok()
     }
 
-    /// Applies the next committed transaction; what it means is pushed on `out`.
+    /// Applies the next committed transaction and pushes the resulting events to `out`.
     pub(in crate::laws) fn apply(&mut self, txn: &Txn, roster: &Roster, out: &mut Vec<StoreEvent>) {
         self.apply_body(&txn.body, txn, roster, out);
     }
@@ -90,7 +90,7 @@ impl StoreView {
     }
 }
 
-/// What the content of a znode says, if it says anything to Kafka.
+/// Decodes a znode write, if it is Kafka metadata.
 fn written(path: &str, data: &str, version: i32) -> Option<StoreChange> {
     if path == znode::CONTROLLER {
         let controller = znode::decode::<ControllerZnode>(data).map(|node| BrokerId(node.brokerid));
