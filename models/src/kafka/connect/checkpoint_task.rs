@@ -1,9 +1,10 @@
-//! `MirrorCheckpointTask`: where consumer groups of the source would go on at the target.
+//! `MirrorCheckpointTask`: translates the committed offsets of the source's consumer groups to the target.
 //!
-//! It reads the known points from the source, asks there for the positions of each group, and writes what they come to into a topic of
-//! the target. On request it also makes them the positions of the same groups there, as long as nobody reads.
+//! It reads the offset syncs from the source, fetches each group's committed offsets there, and writes the translated
+//! offsets to a topic on the target. Optionally it also commits them for the same groups on the target, as long as
+//! those have no members.
 //!
-//! Only groups with committed offsets are translated. The connector looks for them at its start and then every
+//! Only groups with committed offsets are translated. The connector looks for them at startup and then every
 //! `refresh.groups.interval.seconds` (`MirrorCheckpointConnector.findConsumerGroups`).
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,23 +24,23 @@ use crate::observation::Observation;
 use crate::time::{Instant, Span};
 use crate::world::{Ctx, In};
 
-/// Bytes of a checkpoint: names of group and topic, offsets, metadata.
+/// Size of a checkpoint in bytes: group and topic names, offsets, metadata.
 const RECORD_SIZE: u32 = 200;
 
-/// How often it looks whether it has read what was written before.
+/// Interval at which the task checks whether it has finished loading.
 const LOOK: Span = Span::from_secs(1);
 
-/// What the task is to do.
+/// The configuration of a checkpoint task.
 #[derive(Clone, Debug)]
 pub(super) struct CheckpointSpec {
-    /// The partitions, as the source calls them, with their copies; ascending.
+    /// Pairs of source partition and remote partition, in ascending order.
     pub(super) partitions: Vec<(TopicPartition, TopicPartition)>,
     /// The groups of the source.
     pub(super) groups: Arc<[Group]>,
     /// See [`Surroundings::late_groups_read`](super::Surroundings::late_groups_read).
     pub(super) late_groups_read: Option<Arc<[TopicPartition]>>,
     pub(super) syncs: ClientSpec<ConsumerConfig>,
-    /// Where checkpoints are kept: one partition for each group, so that a record need not name it.
+    /// The checkpoints topic. The model gives each group its own partition, so that records need not name the group.
     pub(super) log: BackingLog,
     pub(super) source: GroupOffsets,
     pub(super) target: GroupOffsets,
@@ -55,35 +56,37 @@ pub(super) struct CheckpointTask {
     /// Groups that the connector has not found yet, and the partitions whose offsets would reveal them.
     unknown: BTreeSet<Group>,
     revealing: Arc<[TopicPartition]>,
-    /// When it looks for them next, and how often.
+    /// Time of the next group refresh; `refresh_every` is its interval.
     refresh_due: Option<Instant>,
     refresh_every: Option<Span>,
-    /// By position in the list of partitions.
+    /// Offset sync stores, keyed by index in the partition list.
     stores: BTreeMap<u32, SyncStore>,
     syncs: LogReader,
     log: BackingLog,
-    /// Whether it knows all points that were known when it started, without which it would translate by old ones (KAFKA-13659), and all
-    /// checkpoints that were written before (`CheckpointStore`, KAFKA-15905).
+    /// Whether it has loaded the offset syncs that existed at startup, without which it would translate with stale ones
+    /// (KAFKA-13659), and whether it has loaded the earlier checkpoints (`CheckpointStore`, KAFKA-15905).
     loaded: (bool, bool),
     source: GroupOffsets,
     target: GroupOffsets,
-    /// The last checkpoint of each group and partition: what it had read, and where that is at the target.
+    /// The last checkpoint of each group and partition: the source offset and its translation.
     last: BTreeMap<(Group, TopicPartition), OffsetSync>,
-    /// When positions are translated next; unset while that goes on.
+    /// Time of the next translation round; `None` while one is running.
     emit_due: Option<Instant>,
     emit_every: Span,
-    /// Unset where groups are not synchronised.
+    /// Time and interval of the next group offset sync; `None` if it is disabled.
     sync: Option<(Instant, Span)>,
 }
 
-/// A sync as a record: the partition's position in the list, the upstream offset, and by how much the other one is larger.
+/// An offset sync is packed into one value: the partition index, the upstream offset, and the signed difference to the
+/// downstream offset.
 const UPSTREAM_BITS: u32 = 28;
 const SHIFT_BITS: u32 = 22;
 
-/// How many partitions a flow can have beside that of heartbeats, so that the number of one fits beside its offsets.
+/// Maximum number of partitions in a flow besides heartbeats, so that the partition index fits into a packed offset
+/// sync.
 pub const MOST_PARTITIONS: u32 = (1 << (u64::BITS - UPSTREAM_BITS - SHIFT_BITS)) - 1;
 
-/// A known point as a record of its topic.
+/// Encodes an offset sync as a record value.
 pub(super) fn encode(partition: u32, sync: OffsetSync) -> ValueId {
     let shift = sync.downstream.wrapping_sub(sync.upstream) & ((1 << SHIFT_BITS) - 1);
     let upstream = sync.upstream & ((1 << UPSTREAM_BITS) - 1);
@@ -160,7 +163,7 @@ impl CheckpointTask {
         }
     }
 
-    /// Whether it reads the checkpoints that were written before it started, as the repairs of both defects have it.
+    /// Returns whether it loads earlier checkpoints on startup, which requires both bugs to be fixed.
     fn recalls(&self) -> bool {
         !self.defects.has(Defect::TranslateFromStaleSync) && !self.defects.has(Defect::RestartForgetsTranslation)
     }
@@ -169,14 +172,14 @@ impl CheckpointTask {
         self.loaded == (true, true)
     }
 
-    /// When it has something to do that no input tells of.
+    /// Returns the time of its next timed action.
     pub(super) fn due(&self, now: Instant) -> Instant {
         let emit = self.emit_due.unwrap_or(now + self.emit_every);
         let others = [self.sync.map(|(sync, _)| sync), self.refresh_due.filter(|_| !self.unknown.is_empty())];
         if self.is_loaded() { others.into_iter().flatten().fold(emit, Instant::min) } else { now + LOOK }
     }
 
-    /// To be called after each input.
+    /// Must be called after each input.
     pub(super) fn run(&mut self, ctx: &mut Ctx<'_>) {
         let forgets = self.defects.has(Defect::RestartForgetsTranslation) && !self.is_loaded();
         for fetched in self.syncs.take_records() {
@@ -209,7 +212,7 @@ impl CheckpointTask {
     }
 
     fn act(&mut self, ctx: &mut Ctx<'_>) {
-        // Groups get what was translated before this moment: both go by the same clock, and this comes first.
+        // The sync uses earlier checkpoints only: both timers run on the same clock, and this one comes first.
         if let Some((due, every)) = &mut self.sync
             && ctx.now >= *due
         {
@@ -232,7 +235,7 @@ impl CheckpointTask {
             match answer {
                 Answer::Read(group, positions) => self.emit(ctx, &group, &positions),
                 Answer::Found(group, true) => {
-                    // The task exists only since the first group, and waits before its first round.
+                    // The task is created only when the first group is found, and waits before its first round.
                     if self.unknown.len() == self.groups.len() {
                         self.emit_due = Some(ctx.now + self.emit_every);
                     }
@@ -241,7 +244,7 @@ impl CheckpointTask {
                 Answer::Found(..) | Answer::Wrote(..) | Answer::Failed(_) => {}
             }
         }
-        // `MirrorCheckpointTask.poll` waits before each round, so that one that takes long puts all later ones off.
+        // `MirrorCheckpointTask.poll` waits before each round, so a slow round delays all later ones.
         if self.emit_due.is_none() && self.source.is_idle() {
             self.emit_due = Some(ctx.now + self.emit_every);
         }
@@ -256,7 +259,7 @@ impl CheckpointTask {
         }
     }
 
-    /// Writes the checkpoints of a group that are news (`checkpointIsMoreRecent`).
+    /// Writes a group's checkpoints that are more recent than the last ones (`checkpointIsMoreRecent`).
     fn emit(&mut self, ctx: &mut Ctx<'_>, group: &Group, positions: &KeptPositions) {
         let Some(place) = self.groups.iter().position(|known| known == group) else { return };
         for (number, (partition, position)) in (0..).zip(positions.iter()) {
@@ -283,9 +286,9 @@ impl CheckpointTask {
         }
     }
 
-    /// Looks where the groups with a checkpoint stand at the target (`refreshIdleConsumerGroupOffset`).
+    /// Fetches the target's committed offsets for the groups that have a checkpoint (`refreshIdleConsumerGroupOffset`).
     fn sync_groups(&mut self) {
-        // A round that goes on stands for this one.
+        // Skip this round if the previous one is still running.
         if !self.target.is_idle() {
             return;
         }
@@ -310,7 +313,7 @@ impl CheckpointTask {
 }
 
 #[test]
-fn points_survive_being_records() {
+fn offset_syncs_round_trip_through_records() {
     for (upstream, downstream) in [(0, 0), (5, 2), (5, 9), ((1 << UPSTREAM_BITS) - 1, (1 << UPSTREAM_BITS) + 77)] {
         let sync = OffsetSync { upstream, downstream };
         for partition in [0, 7, MOST_PARTITIONS] {

@@ -1,5 +1,4 @@
-//! Options of a MirrorMaker flow: those of its workers and connectors, of the consumer that reads the source, and of the producer that
-//! writes to the target.
+//! The properties of a MirrorMaker flow: its workers and connectors, the source consumer and the target producer.
 
 use super::name_filter::NameFilter;
 use super::replication_policy::ReplicationPolicy;
@@ -13,51 +12,52 @@ options! {
     /// The options of workers and of `MirrorSourceConnector`, with the defaults of Kafka 3.6 (`DistributedConfig`, `WorkerConfig`,
     /// `MirrorConnectorConfig`).
     pub struct ConnectConfig {
-        /// Most tasks of the connector; partitions are dealt out to them in turn.
+        /// Maximum number of tasks; partitions are assigned to them round-robin.
         tasks_max: u16 = 1, "tasks.max" in 1..=64;
-        /// Which topics are copied (`DefaultTopicFilter`).
+        /// Topics to mirror (`DefaultTopicFilter`).
         topics: NameFilter = NameFilter::new(".*"), "topics";
-        /// Which of these are not.
+        /// Topics to exclude from mirroring.
         topics_exclude: NameFilter = NameFilter::new(r".*[\-\.]internal, .*\.replica, __.*"), "topics.exclude";
-        /// What copies are called. Topics that keep their names may be copied in one direction only.
+        /// The naming policy for remote topics. Topics that keep their names may be mirrored in one direction only.
         replication_policy_class: ReplicationPolicy = ReplicationPolicy::Default, "replication.policy.class";
-        /// Consumer groups of the source whose positions are translated (`DefaultGroupFilter`).
+        /// Source consumer groups whose offsets are translated (`DefaultGroupFilter`).
         groups: NameFilter = NameFilter::new(".*"), "groups";
-        /// Which of these are not.
+        /// Groups to exclude from translation.
         groups_exclude: NameFilter = NameFilter::new("console-consumer-.*, connect-.*, __.*"), "groups.exclude";
         /// Whether the connector looks for new consumer groups after its start.
         refresh_groups_enabled: bool = true, "refresh.groups.enabled";
-        /// How often; never unless it is positive.
+        /// Interval between group refreshes; zero or negative disables them.
         refresh_groups_interval_seconds: i32 = 600, "refresh.groups.interval.seconds";
-        /// Replicas of the topics that it creates on the target.
+        /// Replication factor of the topics created on the target.
         replication_factor: u16 = 2, "replication.factor" in 1..=32_767;
-        /// How often a task stores the positions up to which all is acknowledged.
+        /// Interval at which a task commits the source offsets up to which all records are acknowledged.
         offset_flush_interval_ms: u32 = 60_000, "offset.flush.interval.ms" in 1..=2_147_483_647;
-        /// How many records are copied between two known points, from which positions of groups are translated.
+        /// Number of records mirrored between two offset syncs, which are used to translate group offsets.
         offset_lag_max: u64 = 100, "offset.lag.max" in 0..=2_147_483_647u64;
-        /// Whether positions of the source's consumer groups are translated.
+        /// Whether the offsets of the source's consumer groups are translated.
         emit_checkpoints_enabled: bool = true, "emit.checkpoints.enabled";
-        /// How often.
+        /// Interval between checkpoints.
         emit_checkpoints_interval_seconds: u32 = 60, "emit.checkpoints.interval.seconds" in 1..=2_147_483;
-        /// Whether what was translated is written as the position of the same group at the target, as long as nobody reads there.
+        /// Whether translated offsets are committed for the same group on the target, as long as it has no members
+        /// there.
         sync_group_offsets_enabled: bool = false, "sync.group.offsets.enabled";
-        /// How often.
+        /// Interval between group offset syncs.
         sync_group_offsets_interval_seconds: u32 = 60, "sync.group.offsets.interval.seconds" in 1..=2_147_483;
-        /// Whether the topic `heartbeats` of the source gets a record every so often.
+        /// Whether heartbeats are written to the source's `heartbeats` topic.
         emit_heartbeats_enabled: bool = true, "emit.heartbeats.enabled";
-        /// How often.
+        /// Interval between heartbeat records.
         emit_heartbeats_interval_seconds: u32 = 1, "emit.heartbeats.interval.seconds" in 1..=2_147_483;
-        /// Whether that topic is copied, whatever `topics` says.
+        /// Whether the `heartbeats` topic is mirrored regardless of `topics`.
         heartbeats_replication_enabled: bool = true, "heartbeats.replication.enabled";
-        /// How long the group's coordinator waits for a heartbeat.
+        /// Time the group coordinator waits for a worker's heartbeat.
         session_timeout_ms: u32 = 10_000, "session.timeout.ms" in 1..=3_600_000;
-        /// How often a worker tells the coordinator that it lives.
+        /// Interval between a worker's heartbeats to the coordinator.
         heartbeat_interval_ms: u32 = 3_000, "heartbeat.interval.ms" in 1..=3_600_000;
-        /// How long a rebalance waits for workers to join.
+        /// Time a rebalance waits for workers to join.
         rebalance_timeout_ms: u32 = 60_000, "rebalance.timeout.ms" in 1..=3_600_000;
-        /// How long tasks of a worker that has gone are kept for it.
+        /// Time for which a departed worker's tasks are withheld in case it returns.
         scheduled_rebalance_max_delay_ms: u32 = 300_000, "scheduled.rebalance.max.delay.ms" in 0..=2_147_483_647;
-        /// How long a task that is told to stop may take to finish what it has begun.
+        /// Time a stopping task may take to finish its in-flight records.
         task_shutdown_graceful_timeout_ms: u32 = 5_000, "task.shutdown.graceful.timeout.ms" in 0..=3_600_000;
     }
 }
@@ -81,7 +81,7 @@ impl SourceWorkerConfig {
     /// Prefix of these options among those of a flow. MirrorMaker passes them to its connectors under the same one.
     pub const PREFIX: &str = "source.cluster.";
 
-    /// All options of this worker, given those of the flow's own.
+    /// Returns this worker's full configuration, falling back to that of the flow's own worker.
     pub(super) fn over(&self, own: &ConnectConfig) -> ConnectConfig {
         ConnectConfig {
             session_timeout_ms: self.session_timeout_ms.unwrap_or(own.session_timeout_ms),
@@ -104,22 +104,22 @@ impl SourceWorkerConfig {
 }
 
 impl ConnectConfig {
-    /// Whether a topic of the source is copied.
+    /// Returns whether a source topic is mirrored.
     pub fn copies(&self, topic: &str) -> bool {
         self.topics.matches(topic) && !self.topics_exclude.matches(topic)
     }
 
-    /// Whether copies have the names of what they are copies of.
+    /// Returns whether remote topics keep the names of their source topics.
     pub fn keeps_names(&self) -> bool {
         self.replication_policy_class == ReplicationPolicy::Identity
     }
 
-    /// Whether heartbeats are written to the source and come to the target.
+    /// Returns whether heartbeats are written to the source and mirrored to the target.
     pub fn copies_heartbeats(&self) -> bool {
         self.emit_heartbeats_enabled && self.heartbeats_replication_enabled
     }
 
-    /// Whether positions of a group of the source are translated.
+    /// Returns whether the offsets of a source group are translated.
     pub fn translates(&self, group: &str) -> bool {
         self.groups.matches(group) && !self.groups_exclude.matches(group)
     }
@@ -129,13 +129,13 @@ impl ConnectConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 #[serde(default)]
 pub struct MirrorConfig {
-    /// Those of workers and connector.
+    /// Worker and connector properties.
     pub connect: ConnectConfig,
-    /// Those with `consumer.` in front.
+    /// Properties with the prefix `consumer.`.
     pub consumer: ConsumerConfig,
-    /// Those with `producer.` in front.
+    /// Properties with the prefix `producer.`.
     pub producer: ProducerConfig,
-    /// Those with `source.cluster.` in front.
+    /// Properties with the prefix `source.cluster.`.
     pub source_worker: SourceWorkerConfig,
     /// The Kafka release of MirrorMaker's clients, in full; `None` if it is that of the target cluster.
     pub client_version: Option<String>,
@@ -151,10 +151,11 @@ impl Default for MirrorConfig {
 }
 
 impl MirrorConfig {
-    /// The defaults with clients of a release; `None` stands for 3.6 and older.
+    /// Returns the defaults for clients of a version; `None` means 3.6 or older.
     ///
-    /// They include what workers set for the clients of source tasks (`MirrorConnectorConfig.sourceConsumerConfig`, `Worker.baseProducerConfigs`). A
-    /// record is tried for as long as the clock can count.
+    /// They include the overrides that workers apply to the clients of source tasks
+    /// (`MirrorConnectorConfig.sourceConsumerConfig`, `Worker.baseProducerConfigs`), which retry a record practically
+    /// forever.
     pub fn of_release(release: Option<KraftRelease>) -> Self {
         Self {
             source_worker: SourceWorkerConfig::default(),
@@ -176,20 +177,20 @@ impl MirrorConfig {
         }
     }
 
-    /// The release that [`Self::client_version`] names.
+    /// Returns the version that [`Self::client_version`] names.
     pub fn client_release(&self) -> Option<KraftRelease> {
         KraftRelease::parse(self.client_version.as_deref()?).ok()
     }
 
-    /// Whether that release has what came with `first`; `None` if no release is named.
+    /// Returns whether the client version has the change introduced in `first`, or `None` if no version is set.
     pub fn clients_have(&self, first: &str) -> Option<bool> {
         Release::parse(self.client_version.as_deref()?).map(|release| release.has(first))
     }
 
-    /// Sets an option by its name in a scenario.
+    /// Sets a property by its name in a scenario.
     ///
     /// # Errors
-    /// The model has no such option, or it cannot have that value.
+    /// Fails if the property is not modelled or the value is invalid.
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), OptionError> {
         let (set, prefix) = if let Some(option) = name.strip_prefix(CONSUMER) {
             (self.consumer.set(option, value), CONSUMER)
@@ -217,7 +218,7 @@ impl MirrorConfig {
         Ok(())
     }
 
-    /// Every option with its value, written as in a configuration file.
+    /// Returns every property and its value in configuration file syntax.
     pub fn values(&self) -> Vec<(String, String)> {
         let connect = self.connect.values().into_iter().map(|(name, value)| (name.to_owned(), value));
         let with = |prefix: &'static str, values: Vec<(&'static str, String)>| {
@@ -227,7 +228,7 @@ impl MirrorConfig {
         connect.chain(clients).chain(with(SourceWorkerConfig::PREFIX, self.source_worker.values())).collect()
     }
 
-    /// Every option that the model has, with its default.
+    /// Returns every modelled property and its default.
     pub fn table() -> Vec<(String, String)> {
         Self::default().values()
     }
@@ -238,7 +239,7 @@ impl MirrorConfig {
 }
 
 #[test]
-fn options_go_to_whom_their_prefix_names() {
+fn options_are_routed_by_their_prefix() {
     let mut config = MirrorConfig::default();
     config.set("tasks.max", "4").unwrap();
     config.set("consumer.fetch.max.bytes", "1000").unwrap();

@@ -1,5 +1,5 @@
-//! Positions of consumer groups, read and written by who is no member (`listConsumerGroupOffsets`, `alterConsumerGroupOffsets` of the admin
-//! client). One question at a time.
+//! An admin client that reads and writes committed group offsets without joining the group (`listConsumerGroupOffsets`,
+//! `alterConsumerGroupOffsets`). It makes one call at a time.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::hash::Hash;
@@ -23,7 +23,7 @@ use crate::world::{Ctx, In, Timer};
 
 /// `request.timeout.ms` of the admin client.
 const REQUEST_TIMEOUT: Span = Span::from_secs(30);
-/// `admin.timeout.ms`: how long a question may take in all.
+/// `admin.timeout.ms`: the total time a call may take.
 const PATIENCE: Span = Span::from_secs(60);
 const RETRY_BACKOFF: Span = Span::from_ms(100);
 const METADATA_MAX_AGE: Span = Span::from_secs(300);
@@ -36,25 +36,25 @@ const LIMITS: ChannelLimits = ChannelLimits {
     blocking: None,
 };
 
-/// What is asked of a group's coordinator.
+/// An admin call to a group's coordinator.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Question {
-    /// Where the group stands in these partitions.
+    /// Fetch the committed offsets of these partitions.
     Read(Arc<[TopicPartition]>),
-    /// Whether it has a committed offset for any of them.
+    /// Check whether any of these partitions has a committed offset.
     Find(Arc<[TopicPartition]>),
-    /// That it stand there.
+    /// Commit these offsets.
     Write(Arc<[(TopicPartition, Position)]>),
 }
 
-/// What came of a question.
+/// The result of an admin call.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Answer {
     Read(Group, KeptPositions),
     Found(Group, bool),
-    /// Written, or refused: the group has members.
+    /// The commit succeeded, or was rejected because the group has members.
     Wrote(Group, Result<(), ErrorCode>),
-    /// Nobody could be asked.
+    /// The call timed out.
     Failed(Group),
 }
 
@@ -104,12 +104,12 @@ impl GroupOffsets {
         self.alarm.cancel(ctx);
     }
 
-    /// Asks when all earlier questions are answered.
+    /// Queues a call behind all earlier ones.
     pub(super) fn ask(&mut self, group: Group, question: Question) {
         self.waiting.push_back((group, question));
     }
 
-    /// Whether nothing is asked.
+    /// Returns whether no call is queued or in progress.
     pub(super) fn is_idle(&self) -> bool {
         self.asked.is_none() && self.waiting.is_empty()
     }
@@ -122,7 +122,7 @@ impl GroupOffsets {
         self.network.takes(input)
     }
 
-    /// Takes an input. [`GroupOffsets::run`] has to follow.
+    /// Handles an input. Must be followed by [`GroupOffsets::run`].
     pub(super) fn on_input(&mut self, ctx: &mut Ctx<'_>, input: In) {
         let event = match input {
             In::Timer { timer: Timer::Kafka(KafkaTimer::Client(ClientTimer::Wake(_, wake))), .. } => {
@@ -181,7 +181,7 @@ impl GroupOffsets {
                 self.answers.push(answer);
                 self.asked = None;
             }
-            // The coordinator has moved, or reads its log: it is asked for again.
+            // The coordinator has moved or is loading, so look it up again.
             Err(group) => {
                 self.coordinators.remove(&group);
                 self.not_before = ctx.now + RETRY_BACKOFF;
@@ -189,7 +189,7 @@ impl GroupOffsets {
         }
     }
 
-    /// Asks what can be asked now.
+    /// Sends the next request if possible.
     pub(super) fn run(&mut self, ctx: &mut Ctx<'_>) {
         self.step(ctx);
         let events = self.network.poll(ctx);
@@ -218,7 +218,7 @@ impl GroupOffsets {
         }
         let request = match self.coordinators.get(group) {
             None => {
-                // Without a node, or with one that is being dialled, the next event of a channel leads here again.
+                // If no node is ready yet, the next channel event retries this.
                 if let Some(node) = self.network.least_loaded_ready(ctx) {
                     let request = GroupRequest::FindCoordinator { group: group.clone() };
                     *under_way = Some((node, self.network.send(ctx, node, Request::Group(Box::new(request)))));

@@ -1,8 +1,10 @@
-//! `MirrorHeartbeatConnector`: a record every second in the topic `heartbeats` of the source, which is copied like any other. Metrics of a mirror keep
-//! their last values when nothing comes; this topic alone tells a dead mirror from an idle one.
+//! `MirrorHeartbeatConnector`: writes a record every second to the source's `heartbeats` topic, which is mirrored like
+//! any other. MirrorMaker's metrics keep their last values when no records arrive, so only this topic distinguishes a
+//! dead flow from an idle one.
 //!
-//! In dedicated mode workers for the opposite direction write it, which run even if nothing is copied that way. Their group is in the source,
-//! so that heartbeats have troubles of their own: after a cut they may be missing for much longer than anything else.
+//! In dedicated mode, heartbeats are written by the workers of the opposite direction, which run even if nothing is
+//! mirrored that way. Their group is on the source, so heartbeats fail independently: after a network partition they
+//! may stay absent much longer than other records.
 
 use std::hash::Hash;
 
@@ -13,22 +15,22 @@ use crate::kafka::config::ProducerConfig;
 use crate::time::{Instant, Span};
 use crate::world::{Ctx, In};
 
-/// Bytes of a heartbeat: the names of both clusters, a time.
+/// Size of a heartbeat in bytes: both cluster aliases and a timestamp.
 pub(super) const SIZE: u32 = 50;
 
-/// A worker for the opposite direction, with the one task that it may have.
+/// A worker of the opposite direction, which may own the single heartbeat task.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Heartbeats {
     group: WorkerGroup,
     spec: ClientSpec<ProducerConfig>,
-    /// While it has the task.
+    /// Set while it owns the task.
     writer: Option<KafkaProducer>,
     every: Span,
     due: Instant,
 }
 
 impl Heartbeats {
-    /// One that has not started. `spec` writes to the topic alone.
+    /// Creates an unstarted worker. `spec` must write to the heartbeats topic only.
     pub(super) fn new(group: WorkerGroup, spec: ClientSpec<ProducerConfig>, every: Span) -> Self {
         Self { group, spec, writer: None, every, due: Instant::ZERO }
     }
@@ -59,7 +61,7 @@ impl Heartbeats {
         }
     }
 
-    /// To be called after each input. Returns when it has something to do that no input tells of.
+    /// Must be called after each input. Returns the time of its next timed action.
     pub(super) fn run(&mut self, ctx: &mut Ctx<'_>) -> Option<Instant> {
         self.group.run(ctx, false);
         if self.group.mine().is_empty() {

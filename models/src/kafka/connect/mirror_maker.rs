@@ -1,4 +1,4 @@
-//! A process of `connect-mirror-maker`: a worker of a flow, with its tasks.
+//! A `connect-mirror-maker` process: one worker of a flow, and its tasks.
 
 use std::collections::BTreeMap;
 use std::hash::Hash;
@@ -27,57 +27,58 @@ use crate::random::Random;
 use crate::time::{Instant, Span};
 use crate::world::{Ctx, In, Message, Timer};
 
-/// How long a worker looks for its internal topics before the process ends. In dedicated mode there is a worker for the opposite
-/// direction too, whose topics are in the source cluster, unless both that flow and its heartbeats are switched off
+/// Time a worker waits for its internal topics before the process exits. Dedicated mode also runs a worker for the
+/// opposite direction, whose topics are on the source cluster, unless both that flow and its heartbeats are disabled
 /// (`MirrorMakerConfig.clusterPairs`).
 const PATIENCE: Span = Span::from_secs(60);
-/// How often something is looked at again that no input tells of.
+/// Polling interval for conditions that no input signals.
 const RETRY: Span = Span::from_secs(1);
 
-/// The clients of a process. A task has two more: see [`task_clients`].
+/// The process's own clients. Each task has three more: see [`task_clients`].
 const WORKER: ClientId = ClientId(0);
 const OFFSETS_READER: ClientId = ClientId(1);
 const OFFSETS_WRITER: ClientId = ClientId(2);
 const SOURCE_PROBE: ClientId = ClientId(3);
 
-/// Reader, writer, and who writes known points.
+/// Returns a task's consumer, producer and offset sync producer.
 fn task_clients(task: u16) -> [ClientId; 3] {
     let first = 9 + 3 * task as u8;
     [first, first + 1, first + 2].map(ClientId)
 }
 
-/// Of the workers for the opposite direction: their group, and who writes heartbeats.
+/// Clients of the opposite direction's worker: its group member and the heartbeat producer.
 const HEARTBEATS: [ClientId; 2] = [ClientId(254), ClientId(255)];
 
-/// Of the checkpoint task: who reads known points, who reads and writes checkpoints, who asks coordinators at the source and at the target.
+/// Clients of the checkpoint task: the offset sync consumer, the checkpoint consumer and producer, and the source and
+/// target admin clients.
 const CHECKPOINTS: [ClientId; 5] = [ClientId(4), ClientId(5), ClientId(6), ClientId(7), ClientId(8)];
 
-/// A flow, and so what a worker of it is to do.
+/// The configuration of a flow, shared by its workers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct MirrorSpec {
     /// The workers' group.
     pub group: Group,
-    /// That of the workers for the opposite direction, in the source: they write heartbeats there.
+    /// The source-side group of the opposite direction's workers, which write the heartbeats.
     pub opposite: Group,
-    /// Its options.
+    /// The flow's properties.
     pub config: Arc<MirrorConfig>,
-    /// The cluster that is copied.
+    /// The source cluster.
     pub source: ClusterId,
-    /// Its brokers.
+    /// The source cluster's brokers.
     pub source_brokers: Addresses,
-    /// Those of the cluster that the copies are in.
+    /// The target cluster's brokers.
     pub target_brokers: Addresses,
-    /// The cluster that the copies are in.
+    /// The target cluster.
     pub target: ClusterId,
-    /// What is copied, ascending.
+    /// The mirrored partitions, in ascending order.
     pub partitions: Arc<[TopicPartition]>,
-    /// Consumer groups of the source, whose positions are translated.
+    /// Source consumer groups whose offsets are translated.
     pub groups: Arc<[Group]>,
     /// Bytes of a record's payload.
     pub record_size: u32,
-    /// Which defects it and its clients have.
+    /// The known bugs enabled for the workers and their clients.
     pub defects: Defects,
-    /// Whether the last records of a quiet partition are known as exactly as others: since 3.7 (KAFKA-15906).
+    /// Whether the last records of an idle partition also get an offset sync, as they do since 3.7 (KAFKA-15906).
     pub syncs_quiet_tails: bool,
 }
 
@@ -101,12 +102,12 @@ impl MirrorSpec {
         self.config.client_release().map_or_else(ConsumerConfig::default, KraftRelease::consumer)
     }
 
-    /// How many tasks there are (`MirrorSourceConnector.taskConfigs`).
+    /// Returns the number of tasks (`MirrorSourceConnector.taskConfigs`).
     fn tasks(&self) -> u16 {
         self.config.connect.tasks_max.min(u16::try_from(self.partitions.len()).unwrap_or(u16::MAX))
     }
 
-    /// The partitions of a task, which are dealt out in turn, with their positions in the flow's list.
+    /// Returns a task's partitions, assigned round-robin, with their indexes in the flow's list.
     fn of_task(&self, task: u16) -> Vec<(u32, TopicPartition)> {
         let all = (0..).zip(self.partitions.iter().copied());
         all.skip(task.into()).step_by(self.tasks().into()).collect()
@@ -141,7 +142,7 @@ impl MirrorSpec {
             } else {
                 SyncRule::Distance(self.config.connect.offset_lag_max)
             },
-            // Both defects are older than that.
+            // Both bugs predate that change.
             syncs_quiet_tails: self.syncs_quiet_tails
                 && !self.defects.has(Defect::SyncIntervalMismatch)
                 && !self.defects.has(Defect::OffsetSyncDropped),
@@ -184,7 +185,7 @@ impl MirrorSpec {
         Heartbeats::new(workers, writer, every)
     }
 
-    /// A topic at the target that workers read and write.
+    /// Returns an internal topic on the target that workers read and write.
     fn log(&self, purpose: MirrorTopic, partitions: u16, [reader, writer]: [ClientId; 2]) -> BackingLog {
         let topic = Topic::of_mirror(purpose, self.source);
         let partitions: Arc<[_]> = (0..partitions).map(|partition| TopicPartition { topic, partition }).collect();
@@ -199,13 +200,13 @@ impl MirrorSpec {
 
 #[derive(Clone, Debug, Hash)]
 enum Phase {
-    /// It has not begun.
+    /// Not started.
     Idle,
-    /// The target has to answer by then, and so has the source while there is a client that waits for it.
+    /// Waiting until the deadline for the target to respond, and for the source too while its probe client exists.
     Starting { until: Instant, source: Option<Box<KafkaConsumer>> },
-    /// It is a member of the group, or tries to be.
+    /// A member of the group, or trying to join it.
     Member,
-    /// It was told to end.
+    /// Shutting down after SIGTERM.
     Ending { by: Instant },
 }
 
@@ -218,21 +219,21 @@ pub struct MirrorMaker {
     store: OffsetStore,
     group: WorkerGroup,
     tasks: BTreeMap<u16, SourceTask>,
-    /// Runs beside the first task. In truth it is a task of another connector, which any worker may have.
+    /// Runs alongside the first task. In Kafka it belongs to a separate connector and may run on any worker.
     checkpoints: Option<Box<CheckpointTask>>,
     heartbeats: Option<Box<Heartbeats>>,
-    /// What was last reported: tasks that run, and until when others are held back.
+    /// The last reported state: the number of running tasks, and the time until which others are withheld.
     reported: (u16, Option<Instant>),
     alarm: Alarm,
 }
 
 impl MirrorMaker {
-    /// A worker that has not started.
+    /// Creates an unstarted worker.
     pub fn new(spec: MirrorSpec) -> Self {
         Self::within(spec, Surroundings::default())
     }
 
-    /// The same as a part of a larger deployment.
+    /// Creates an unstarted worker that is part of a larger deployment.
     pub fn within(spec: MirrorSpec, surroundings: Surroundings) -> Self {
         let connect = Arc::new(spec.config.connect.clone());
         let client = spec.plain_client(WORKER, &spec.target_brokers);
@@ -250,7 +251,7 @@ impl MirrorMaker {
         }
     }
 
-    /// Whether it copies anything now.
+    /// Returns whether any of its tasks is mirroring.
     pub fn is_at_work(&self) -> bool {
         self.tasks.values().any(|task| task.failed.is_none() && task.stops_by.is_none())
     }
@@ -266,7 +267,7 @@ impl MirrorMaker {
         self.phase = Phase::Starting { until: ctx.now + PATIENCE, source };
     }
 
-    /// Gives an input to the client that it is for.
+    /// Passes an input to the client that owns it.
     fn route(&mut self, ctx: &mut Ctx<'_>, input: In) {
         if let Some(task) = self.tasks.values_mut().find(|task| task.takes(&input)) {
             task.on_input(ctx, input);
@@ -283,7 +284,7 @@ impl MirrorMaker {
         }
     }
 
-    /// Does what can be done now.
+    /// Advances the worker's state machine.
     fn act(&mut self, ctx: &mut Ctx<'_>) {
         self.store.run(ctx);
         match &mut self.phase {
@@ -332,7 +333,7 @@ impl MirrorMaker {
         }
     }
 
-    /// Lets tasks go on, stores positions, and takes out those that have stopped.
+    /// Runs the tasks, commits their source offsets, and removes those that have stopped.
     fn run_tasks(&mut self, ctx: &mut Ctx<'_>) {
         let interval = MirrorConfig::ms(self.spec.config.connect.offset_flush_interval_ms);
         let mut stopped = Vec::new();
@@ -387,7 +388,7 @@ impl MirrorMaker {
         }
     }
 
-    /// Runs what the group says.
+    /// Starts and stops tasks to match the group's assignment.
     fn start_and_stop(&mut self, ctx: &mut Ctx<'_>) {
         let mine = self.group.mine();
         let grace = MirrorConfig::ms(self.spec.config.connect.task_shutdown_graceful_timeout_ms);
@@ -401,7 +402,7 @@ impl MirrorMaker {
         if new.is_empty() {
             return;
         }
-        // A task that another worker ran last begins where that one ended.
+        // A task resumes from the offsets that its previous worker stored.
         if !self.store.is_read_to_end(ctx) {
             return self.alarm.at(ctx, ctx.now + RETRY);
         }
@@ -414,7 +415,7 @@ impl MirrorMaker {
     }
 
     fn report(&mut self, ctx: &mut Ctx<'_>) {
-        // What it was given begins in a moment.
+        // Newly assigned tasks are about to start.
         if self.group.mine().iter().any(|task| !self.tasks.contains_key(task)) {
             return;
         }
@@ -435,7 +436,7 @@ impl Process for MirrorMaker {
     fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
         match input {
             In::Start => self.start(ctx),
-            // `MirrorMaker.stop`: tasks end in good order, and the group hears of it.
+            // `MirrorMaker.stop`: tasks stop gracefully and the worker leaves the group.
             In::Terminate => {
                 let grace = MirrorConfig::ms(self.spec.config.connect.task_shutdown_graceful_timeout_ms);
                 self.group.leave(ctx);

@@ -1,12 +1,12 @@
 //! MirrorMaker 2 on Kafka Connect: a flow from one cluster to another (KIP-382, KIP-415).
 //!
-//! A flow has one worker or more. They form a group on the target cluster ([`worker_group`]), whose leader divides the tasks
-//! ([`assignor`]). A task copies partitions of the source ([`source_task`]) and keeps the positions that it has reached in a topic of
-//! the target ([`offsets`]). Now and then it notes which record of the source stands where at the target ([`offset_syncs`]); from these
-//! points positions of consumer groups are translated ([`checkpoint_task`], [`group_offsets`]). [`mirror_maker`] is the process around
-//! them, and writes [`heartbeats`].
+//! A flow has one or more workers. They form a group on the target cluster ([`worker_group`]), whose leader assigns the
+//! tasks ([`assignor`]). A task mirrors source partitions ([`source_task`]) and stores the source offsets it has
+//! reached in a topic on the target ([`offsets`]). It periodically emits mappings from source to target offsets
+//! ([`offset_syncs`]), which are used to translate consumer group offsets ([`checkpoint_task`], [`group_offsets`]).
+//! [`mirror_maker`] is the enclosing process, which also writes [`heartbeats`].
 //!
-//! Not modelled: topics that come about later, exactly-once delivery.
+//! Not modelled: topics created after startup, exactly-once delivery.
 
 mod assignor;
 mod backing_log;

@@ -1,10 +1,11 @@
-//! Which topics and groups a flow is about.
+//! Filters that select a flow's topics and groups.
 
 use regex_lite::Regex;
 
 use crate::options::OptionValue;
 
-/// Names and regular expressions, separated by commas (`DefaultTopicFilter`, `DefaultGroupFilter`). A name is matched whole.
+/// Comma-separated names and regular expressions (`DefaultTopicFilter`, `DefaultGroupFilter`). A pattern must match the
+/// whole name.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 #[serde(transparent)]
 pub struct NameFilter(String);
@@ -14,7 +15,7 @@ impl NameFilter {
         Self(text.to_owned())
     }
 
-    /// Whether a name is one of those that are meant; an empty filter means none.
+    /// Returns whether `name` matches. An empty filter matches nothing.
     pub fn matches(&self, name: &str) -> bool {
         matches!(self.pattern(), Ok(Some(pattern)) if pattern.is_match(name))
     }

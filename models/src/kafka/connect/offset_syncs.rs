@@ -1,40 +1,41 @@
-//! Which record of the source stands where at the target: known points, from which positions of consumer groups are translated.
+//! Offset syncs: mappings from source offsets to target offsets, used to translate consumer group offsets.
 //!
-//! The writer publishes a point when enough was copied since the last one, and wherever the distance between the two offsets changes
-//! (`OffsetSyncWriter`). The store keeps 64 of them, the nearer the newer (`OffsetSyncStore`, KAFKA-14666, KAFKA-15202).
+//! The writer emits a sync once enough records were mirrored since the last one, and whenever the distance between the
+//! two offsets changes (`OffsetSyncWriter`). The store keeps 64 syncs, spaced more densely the newer they are
+//! (`OffsetSyncStore`, KAFKA-14666, KAFKA-15202).
 
 use std::hash::Hash;
 
-/// A record of the source with the offset of its copy.
+/// A record's offset on the source and on the target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct OffsetSync {
     pub(super) upstream: u64,
     pub(super) downstream: u64,
 }
 
-/// When a point is far enough from the last one; the number is `offset.lag.max`.
+/// The rule for when the next sync is due. The number is `offset.lag.max`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum SyncRule {
-    /// So many records were copied since.
+    /// After this many mirrored records.
     Distance(u64),
-    /// [`Defect::SyncIntervalMismatch`]: the copy is so far from where it would stand if nothing had changed.
+    /// [`Defect::SyncIntervalMismatch`]: once the target offset is this far from its linear extrapolation.
     ///
     /// [`Defect::SyncIntervalMismatch`]: crate::defect::Defect::SyncIntervalMismatch
     Drift(u64),
 }
 
-/// What a task remembers of a partition to say when a point is due.
+/// The per-partition state that decides when a sync is due.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct SyncWriter {
     previous: Option<OffsetSync>,
-    /// The last point that was published.
+    /// The last sync emitted.
     published: Option<OffsetSync>,
-    /// The newest record that no point tells of.
+    /// The newest record, if no sync was emitted for it.
     delayed: Option<OffsetSync>,
 }
 
 impl SyncWriter {
-    /// The target has acknowledged a copy. Returns whether a point is to be published at once.
+    /// Records an acknowledged record and returns whether a sync must be emitted now.
     pub(super) fn copied(&mut self, sync: OffsetSync, rule: SyncRule) -> bool {
         let is_far = self.published.is_none_or(|last| match rule {
             SyncRule::Distance(most) => sync.downstream.saturating_sub(last.downstream + 1) >= most,
@@ -56,7 +57,8 @@ impl SyncWriter {
         is_far || jumps
     }
 
-    /// Positions were stored: what is not published yet is now, so that a quiet partition is exact (KAFKA-15906).
+    /// Returns the delayed sync to emit on an offset commit, which makes translation exact for an idle partition
+    /// (KAFKA-15906).
     pub(super) fn committed(&mut self) -> Option<OffsetSync> {
         let sync = self.delayed.take()?;
         self.published = Some(sync);
@@ -64,25 +66,26 @@ impl SyncWriter {
     }
 }
 
-/// How many points are kept of a partition.
+/// Number of syncs kept per partition.
 const SLOTS: usize = 64;
 
-/// The points of a partition that positions are translated from.
+/// The offset syncs of one partition, used for translation.
 ///
-/// Of any two slots `i < j` with different points the older one is at most `2^j - 2^i` records back, and at least `2^(i - 2)`: so near
-/// the end of the log translation is exact, and far from it a position falls back by about its own distance.
+/// For any two slots `i < j` with different syncs, the older is at most `2^j - 2^i` and at least `2^(i - 2)` records
+/// behind the newer. Translation is therefore exact near the end of the log, and further back an offset is rewound by
+/// roughly its own lag.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct SyncStore(Box<[OffsetSync]>);
 
 impl SyncStore {
-    /// Of a partition of which this is the first point.
+    /// Creates a store from a partition's first sync.
     pub(super) fn new(first: OffsetSync) -> Self {
         Self(vec![first; SLOTS].into())
     }
 
-    /// A point was read.
+    /// Adds a sync read from the topic.
     pub(super) fn insert(&mut self, new: OffsetSync) {
-        // The source began anew, or a restarted task copies again: nothing that was known is sure any more.
+        // The source was reset, or a restarted task is mirroring records again, so all stored syncs are invalid.
         if new.upstream < self.0[0].upstream {
             self.0.fill(new);
             return;
@@ -93,7 +96,7 @@ impl SyncStore {
         self.0[0] = new;
         for current in 1..SLOTS {
             let previous = current - 1;
-            // The newest of the old points that still fits between its neighbours.
+            // Find the newest old sync that still fits between its neighbours.
             loop {
                 let candidate = old[next];
                 let is_recent = near(self.0[previous], candidate, previous, current);
@@ -119,8 +122,8 @@ impl SyncStore {
         }
     }
 
-    /// The position at the target of a group that has read the source up to `offset`, which is its next one. Never ahead of what the
-    /// group has read; `None` if no point is old enough. `linear` as [`Defect::LinearOffsetTranslation`] does it.
+    /// Translates a group's committed source offset to the target. The result is never ahead of what the group has
+    /// read, and is `None` if no sync is old enough. `linear` selects [`Defect::LinearOffsetTranslation`].
     ///
     /// [`Defect::LinearOffsetTranslation`]: crate::defect::Defect::LinearOffsetTranslation
     pub(super) fn translate(&self, offset: u64, linear: bool) -> Option<u64> {
@@ -130,13 +133,13 @@ impl SyncStore {
     }
 }
 
-/// Invariant B: the older point is not too old for its slot.
+/// Invariant B: the older sync is not too old for its slot.
 fn near(newer: OffsetSync, older: OffsetSync, i: usize, j: usize) -> bool {
     let bound = (1u64 << j) - (1u64 << i);
     newer == older || newer.upstream <= older.upstream.saturating_add(bound)
 }
 
-/// Invariant C: the two are not too close.
+/// Invariant C: the two syncs are not too close together.
 fn apart(newer: OffsetSync, older: OffsetSync, i: usize) -> bool {
     let bound = 1u64 << i.saturating_sub(2);
     newer == older || newer.upstream >= older.upstream.saturating_add(bound)
@@ -152,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn a_point_is_published_every_hundred_records_and_where_offsets_part() {
+    fn a_sync_is_emitted_every_hundred_records_and_where_offsets_jump() {
         let mut writer = SyncWriter::default();
         let published: Vec<u64> =
             (0..400).filter(|offset| writer.copied(at(*offset, *offset), SyncRule::Distance(100))).collect();
@@ -168,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn a_position_is_never_translated_ahead_and_falls_back_by_its_own_distance() {
+    fn an_offset_is_never_translated_ahead_and_is_rewound_in_proportion_to_its_lag() {
         for seed in 0..20 {
             let mut random = Random::new(seed, Purpose::Workload, 0);
             let (mut upstream, mut downstream) = (0, 0);
@@ -177,7 +180,7 @@ mod tests {
             let mut writer = SyncWriter::default();
             writer.copied(at(0, 0), SyncRule::Distance(100));
             for _ in 0..20_000 {
-                // Now and then the source has an offset that is no record.
+                // The source occasionally has an offset without a record.
                 upstream += 1 + u64::from(random.chance(1, 500));
                 downstream += 1;
                 copies.push(at(upstream, downstream));
@@ -188,7 +191,7 @@ mod tests {
             for _ in 0..200 {
                 let read = random.below(copies.len() as u64) as usize;
                 let group = copies[read].upstream;
-                let position = store.translate(group, false).expect("the first record is a point");
+                let position = store.translate(group, false).expect("the first record has a sync");
                 let lag = upstream - group;
                 assert!(
                     position <= copies[read].downstream,
@@ -196,13 +199,13 @@ mod tests {
                     copies[read]
                 );
                 let again = copies[read].downstream - position;
-                assert!(again <= 200 + 4 * lag, "seed {seed}: {again} records again for a lag of {lag}");
+                assert!(again <= 200 + 4 * lag, "seed {seed}: {again} records re-read for a lag of {lag}");
             }
         }
     }
 
     #[test]
-    fn a_task_that_copies_again_wipes_what_was_known() {
+    fn a_task_that_replays_records_resets_the_store() {
         let mut store = SyncStore::new(at(0, 0));
         for sync in (1..50).map(|n| at(n * 101, n * 101)) {
             store.insert(sync);

@@ -1,5 +1,5 @@
-//! The positions that tasks have reached in the source, kept in a topic of the target (`KafkaOffsetBackingStore`). The topic has one partition
-//! here, and is not compacted.
+//! The source offsets that tasks have reached, stored in a topic on the target (`KafkaOffsetBackingStore`). In the
+//! model the topic has one partition and is not compacted.
 
 use std::collections::BTreeMap;
 use std::hash::Hash;
@@ -8,16 +8,16 @@ use super::backing_log::BackingLog;
 use crate::id::ValueId;
 use crate::world::{Ctx, In};
 
-/// Bytes of a record: names of connector, cluster and topic, partition and offset as JSON.
+/// Size of a record in bytes: connector, cluster and topic names, partition and offset, as JSON.
 const RECORD_SIZE: u32 = 150;
-/// A record is an offset in this many bits, and above them the partition's position in the flow's list.
+/// A record value holds the offset in this many low bits, and the partition's index in the flow's list above them.
 const OFFSET_BITS: u32 = 40;
 
-/// The positions as one worker knows them.
+/// One worker's view of the stored source offsets.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct OffsetStore {
     log: BackingLog,
-    /// Offset of the last record that the target has for good, by the partition's position in the flow's list.
+    /// Source offset of the last record acknowledged by the target, keyed by the partition's index in the flow's list.
     stored: BTreeMap<u32, u64>,
 }
 
@@ -30,23 +30,24 @@ impl OffsetStore {
         self.log.start(ctx);
     }
 
-    /// Whether it knows all that was stored; see [`BackingLog::is_read_to_end`].
+    /// Returns whether all stored offsets have been read; see [`BackingLog::is_read_to_end`].
     pub(super) fn is_read_to_end(&mut self, ctx: &mut Ctx<'_>) -> bool {
         self.log.is_read_to_end(ctx)
     }
 
-    /// The last record of a partition that is known to be at the target.
+    /// Returns the source offset of the last record known to be on the target.
     pub(super) fn stored(&self, partition: u32) -> Option<u64> {
         self.stored.get(&partition).copied()
     }
 
-    /// Writes a position, which counts when it comes back through the topic. False if that is not possible now.
+    /// Writes an offset, which takes effect when it is read back from the topic. Returns false if the producer is
+    /// blocked.
     pub(super) fn store(&mut self, ctx: &mut Ctx<'_>, partition: u32, offset: u64) -> bool {
         let value = ValueId((u64::from(partition) << OFFSET_BITS) | offset);
         self.log.write(ctx, 0, value, RECORD_SIZE)
     }
 
-    /// Whether nothing is under way.
+    /// Returns whether all writes have completed.
     pub(super) fn is_written(&self) -> bool {
         self.log.is_written()
     }
@@ -59,7 +60,7 @@ impl OffsetStore {
         self.log.on_input(ctx, input);
     }
 
-    /// To be called after each input.
+    /// Must be called after each input.
     pub(super) fn run(&mut self, ctx: &mut Ctx<'_>) {
         for fetched in self.log.take_records() {
             for ValueId(value) in fetched.values.iter() {

@@ -1,4 +1,4 @@
-//! What copies are called (`replication.policy.class`).
+//! The naming of remote topics (`replication.policy.class`).
 
 use crate::id::{ClusterId, Topic};
 use crate::options::OptionValue;
@@ -6,22 +6,23 @@ use crate::options::OptionValue;
 /// A `ReplicationPolicy`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 pub enum ReplicationPolicy {
-    /// `DefaultReplicationPolicy`: the source's name stands in front, and so no record goes back to where it came from.
+    /// `DefaultReplicationPolicy`: prefixes the source alias, which keeps records from being mirrored back to their
+    /// origin.
     Default,
-    /// `IdentityReplicationPolicy` (KAFKA-9726): topics keep their names, and nobody can tell where a record came from.
+    /// `IdentityReplicationPolicy` (KAFKA-9726): topics keep their names, so a record's origin cannot be determined.
     Identity,
 }
 
 impl ReplicationPolicy {
-    /// The second one's older name is that of Strimzi, from before Kafka had it.
+    /// The last entry is Strimzi's identity policy, which predates Kafka's.
     const CLASSES: [(&str, Self); 3] = [
         ("org.apache.kafka.connect.mirror.DefaultReplicationPolicy", Self::Default),
         ("org.apache.kafka.connect.mirror.IdentityReplicationPolicy", Self::Identity),
         ("io.strimzi.kafka.connect.mirror.IdentityReplicationPolicy", Self::Identity),
     ];
 
-    /// What the copy of a topic of `source` is called elsewhere; `None` for topics that are never copied. That of heartbeats bears the source's
-    /// name in any case.
+    /// Returns the remote topic for a topic of `source`, or `None` for topics that are never mirrored. The heartbeats
+    /// topic always gets the source prefix.
     pub fn copy_of(self, topic: Topic, source: ClusterId) -> Option<Topic> {
         let copy = topic.mirrored_from(source)?;
         Some(if self == Self::Identity && topic != Topic::HEARTBEATS { topic } else { copy })

@@ -1,8 +1,9 @@
-//! `MirrorSourceTask` within `WorkerSourceTask`: reads partitions of the source and writes what it reads to their copies at the target.
+//! `MirrorSourceTask` within `WorkerSourceTask`: reads source partitions and writes their records to the remote topics
+//! on the target.
 //!
-//! It delivers at least once. The position that it stores is the last record of a partition up to which the target has acknowledged
-//! everything (`SubmittedRecords`), and there it goes on after a restart. As long as records wait to be handed to the producer nothing
-//! more is read.
+//! Delivery is at least once. The stored offset is that of the last record up to which the target has acknowledged
+//! everything (`SubmittedRecords`), and the task resumes after it on restart. The task stops reading while records are
+//! waiting to be handed to the producer.
 
 use std::collections::VecDeque;
 use std::hash::Hash;
@@ -20,29 +21,30 @@ use crate::observation::Observation;
 use crate::time::Instant;
 use crate::world::{Ctx, In};
 
-/// What a task is to do.
+/// The configuration of a source task.
 #[derive(Clone, Debug)]
 pub(super) struct TaskSpec {
-    /// The partitions that it reads, ascending, with their positions in the flow's list.
+    /// The source partitions in ascending order, with their indexes in the flow's list.
     pub(super) partitions: Vec<(u32, TopicPartition)>,
     pub(super) consumer: ClientSpec<ConsumerConfig>,
-    /// Writes to their copies, in the same order.
+    /// Writes to the remote partitions, listed in the same order.
     pub(super) producer: ClientSpec<ProducerConfig>,
-    /// Writes known points to the source.
+    /// Writes offset syncs to the source.
     pub(super) syncs: ClientSpec<ProducerConfig>,
     /// Bytes of a record's payload.
     pub(super) record_size: u32,
-    /// When the next known point is due.
+    /// The rule for emitting offset syncs.
     pub(super) sync_rule: SyncRule,
-    /// Whether what no point tells of gets one when positions are stored, so that a quiet partition is exact (KAFKA-15906, since 3.7).
+    /// Whether an offset commit also emits delayed syncs, which makes translation exact for idle partitions
+    /// (KAFKA-15906, since 3.7).
     pub(super) syncs_quiet_tails: bool,
     /// Whether its clients follow leader hints (KIP-951, since 3.7).
     pub(super) follows_leader_hints: bool,
 }
 
-/// Bytes of a known point: a topic's name, a partition, two offsets.
+/// Size of an offset sync in bytes: topic name, partition, two offsets.
 const SYNC_SIZE: u32 = 60;
-/// How many known points may be under way (`OffsetSyncWriter.MAX_OUTSTANDING_OFFSET_SYNCS`).
+/// Maximum number of offset syncs in flight (`OffsetSyncWriter.MAX_OUTSTANDING_OFFSET_SYNCS`).
 const MOST_SYNCS: usize = 10;
 
 /// A record that was handed to the producer.
@@ -53,34 +55,34 @@ struct Submitted {
     acknowledged: bool,
 }
 
-/// A partition on its way.
+/// The state of one mirrored partition.
 #[derive(Clone, Debug, Hash)]
 struct Way {
     from: TopicPartition,
-    /// Position in the flow's list.
+    /// Index in the flow's list.
     number: u32,
     /// Bytes of a record.
     size: u32,
     submitted: VecDeque<Submitted>,
     /// The last record up to which all are acknowledged.
     committable: Option<u64>,
-    /// What was written of that last.
+    /// The last value of `committable` written to the offset store.
     written: Option<u64>,
     syncs: SyncWriter,
 }
 
-/// A task that runs.
+/// A running source task.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct SourceTask {
     consumer: KafkaConsumer,
     producer: KafkaProducer,
-    /// In the order of the partitions, which is that of their copies in the producer's list.
+    /// In source partition order, which is also the order of the producer's remote partitions.
     ways: Vec<Way>,
-    /// What was read and not handed on; of the first run so many records were.
+    /// Fetched records not yet handed to the producer. `handed_on` counts those already sent from the first entry.
     waiting: VecDeque<Fetched>,
     handed_on: usize,
     sync_writer: KafkaProducer,
-    /// Known points that are to be written, by the partition's position in the flow's list: of each the newest, in the place of the first.
+    /// Pending offset syncs by partition index. A newer sync replaces a partition's queued one in place.
     syncs: VecDeque<(u32, OffsetSync)>,
     syncs_under_way: usize,
     /// [`Defect::OffsetSyncDropped`]
@@ -90,17 +92,17 @@ pub(super) struct SourceTask {
     /// [`Defect::CommitBeforeFlush`]
     stores_early: bool,
     pub(super) flush_due: Instant,
-    /// Set when it is to stop: it is given up then.
+    /// The deadline for a graceful stop, set once the task is stopping.
     pub(super) stops_by: Option<Instant>,
     pub(super) failed: Option<ErrorCode>,
 }
 
 impl SourceTask {
-    /// Begins where the stored positions say, or at `auto.offset.reset`.
+    /// Starts from the stored offsets, or from `auto.offset.reset`.
     pub(super) fn start(ctx: &mut Ctx<'_>, spec: TaskSpec, store: &OffsetStore, flush_due: Instant) -> Self {
         let mut consumer = KafkaConsumer::new(spec.consumer, &Subscribed::Manually).with_buffer();
         let mut producer = KafkaProducer::new(spec.producer, false).with_results();
-        assert_eq!(producer.partitions().len(), spec.partitions.len(), "every partition has a copy");
+        assert_eq!(producer.partitions().len(), spec.partitions.len(), "every source partition has a remote partition");
         let begin = |(number, from)| {
             let stored = store.stored(number);
             if let Some(last) = stored {
@@ -161,7 +163,7 @@ impl SourceTask {
         }
     }
 
-    /// To be called after each input.
+    /// Must be called after each input.
     pub(super) fn run(&mut self, ctx: &mut Ctx<'_>) {
         if self.failed.is_some() {
             return;
@@ -170,7 +172,7 @@ impl SourceTask {
             self.producer.run(ctx);
             self.settle();
             if self.failed.is_some() {
-                // `WorkerTask.onFailure`: nobody starts it again.
+                // `WorkerTask.onFailure`: a failed task is not restarted.
                 return self.close(ctx);
             }
             if !self.hand_on(ctx) {
@@ -183,7 +185,7 @@ impl SourceTask {
         self.write_syncs(ctx);
     }
 
-    /// `OffsetSyncWriter.firePendingOffsetSyncs`. One that fails is not tried again: a later one stands for it.
+    /// `OffsetSyncWriter.firePendingOffsetSyncs`. A failed sync is not retried, since a later one supersedes it.
     fn write_syncs(&mut self, ctx: &mut Ctx<'_>) {
         self.syncs_under_way -= self.sync_writer.take_results().len();
         while !self.sync_writer.is_blocked()
@@ -199,11 +201,11 @@ impl SourceTask {
         self.sync_writer.run(ctx);
     }
 
-    /// Takes in what the target has answered.
+    /// Processes the producer's results.
     fn settle(&mut self) {
         for result in self.producer.take_results() {
             let copy = self.producer.partitions().binary_search(&result.partition);
-            let copy = copy.expect("a producer tells of its own partitions");
+            let copy = copy.expect("a producer reports only on its own partitions");
             match result.outcome {
                 Ok(downstream) => {
                     let way = &mut self.ways[copy];
@@ -220,7 +222,7 @@ impl SourceTask {
         }
     }
 
-    /// Gives the producer what was read, until it blocks. Returns whether anything was given.
+    /// Hands fetched records to the producer until it blocks. Returns whether any were sent.
     fn hand_on(&mut self, ctx: &mut Ctx<'_>) -> bool {
         if self.stops_by.is_some() {
             return false;
@@ -253,7 +255,7 @@ impl SourceTask {
         any
     }
 
-    /// `WorkerSourceTask.commitOffsets`: writes the positions that have changed.
+    /// `WorkerSourceTask.commitOffsets`: writes the source offsets that have changed.
     pub(super) fn flush(&mut self, ctx: &mut Ctx<'_>, store: &mut OffsetStore) {
         for way in &mut self.ways {
             if self.syncs_quiet_tails
@@ -270,12 +272,12 @@ impl SourceTask {
         }
     }
 
-    /// Whether the target has answered everything.
+    /// Returns whether no records are in flight.
     pub(super) fn is_drained(&self) -> bool {
         self.failed.is_some() || self.producer.is_drained()
     }
 
-    /// Ends all connections. What is not acknowledged is dropped.
+    /// Closes all connections and drops unacknowledged records.
     pub(super) fn close(&mut self, ctx: &mut Ctx<'_>) {
         self.consumer.close(ctx);
         self.producer.close(ctx);
@@ -291,7 +293,7 @@ fn replace_or_add(syncs: &mut VecDeque<(u32, OffsetSync)>, partition: u32, sync:
 }
 
 impl Way {
-    /// The target has a record. Returns where it stands in the source.
+    /// Marks a record as acknowledged and returns its source offset.
     fn acknowledge(&mut self, value: ValueId) -> Option<u64> {
         let is_meant = |submitted: &&mut Submitted| submitted.value == value && !submitted.acknowledged;
         let submitted = self.submitted.iter_mut().find(is_meant)?;
