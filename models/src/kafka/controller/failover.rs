@@ -1,7 +1,7 @@
-//! `onControllerFailover`: what a broker does when it has just been elected, one ZooKeeper round trip after another.
+//! `onControllerFailover`: initialisation of a newly elected controller, one ZooKeeper round trip at a time.
 //!
-//! Left out, since nothing in the model uses them: the watches on deletions, reassignments and legacy
-//! elections (their nodes are read or purged all the same), topic ids, and the wait for the local feature cache.
+//! Omitted because nothing in the model uses them: the watches on deletions, reassignments and legacy elections (their
+//! znodes are still read or purged), topic ids, and the wait for the local feature cache.
 
 use super::KafkaController;
 use super::broker_changes::BrokersFor;
@@ -35,7 +35,7 @@ pub(super) enum FailoverStep {
 
 const NOTIFICATIONS: [&str; 2] = [znode::LOG_DIR_EVENT_NOTIFICATION, znode::ISR_CHANGE_NOTIFICATION];
 
-/// What `/feature` holds after its creation with `inter.broker.protocol.version` 3.6.
+/// Initial content of `/feature` with `inter.broker.protocol.version` 3.6.
 const FEATURES: &str = r#"{"version":2,"status":1,"features":{}}"#;
 
 impl KafkaController {
@@ -52,7 +52,7 @@ impl KafkaController {
             }
             FailoverStep::PreferredElectionExists => (false, exists(znode::PREFERRED_REPLICA_ELECTION)),
             FailoverStep::ReassignmentExists => (false, exists(znode::REASSIGN_PARTITIONS)),
-            // Both kinds are waited for: leaders before 2.7 write ISR notifications themselves.
+            // Both kinds are watched, because leaders before 2.7 write ISR notifications themselves.
             FailoverStep::Notifications(which) => (false, children(NOTIFICATIONS[usize::from(*which)], true)),
             FailoverStep::NotificationsPurge(which, names) => {
                 let parent = NOTIFICATIONS[usize::from(*which)];
@@ -123,7 +123,7 @@ impl KafkaController {
             FailoverStep::Deletions => {
                 child_names(&results)?;
                 self.observe_loaded(io);
-                // Brokers must know the living peers before LeaderAndIsr makes them connect to one.
+                // Brokers must know the live brokers before LeaderAndIsr makes them connect to one.
                 let everybody: Vec<_> = self.context.live_brokers.keys().copied().collect();
                 self.send_update_metadata(io, everybody, Vec::new());
                 self.thread.call(Call::Failover(FailoverStep::Reassignments));
@@ -162,8 +162,8 @@ impl KafkaController {
         io.ctx.observe(Observation::ControllerLoaded { epoch: self.context.epoch, states });
     }
 
-    /// See [`Defect::UnnoticedRestart`]: brokers that registered after an ISR was written with them in it count as dead until
-    /// the state machines have started, and as started then.
+    /// Treats brokers that registered after the last write of an ISR containing them as dead until the state machines
+    /// have started, and then as newly started. See [`Defect::UnnoticedRestart`].
     fn set_aside_unnoticed_restarts(&mut self, partitions: &[TopicPartition], results: &Results) {
         if self.defects.has(Defect::UnnoticedRestart) {
             return;
@@ -186,7 +186,7 @@ impl KafkaController {
         FailoverStep::PreferredElectionExists
     }
 
-    /// Takes the assignments of `topics` from their znodes. Returns their partitions, in order.
+    /// Loads the assignments of `topics` from their znodes. Returns their partitions, in order.
     pub(super) fn learn_assignments(
         &mut self,
         topics: &[Topic],
@@ -210,7 +210,7 @@ impl KafkaController {
         Ok(added)
     }
 
-    /// `updateLeaderAndIsrCache`: takes the states of `partitions` from their znodes; those without one are skipped.
+    /// Loads the states of `partitions` from their znodes, skipping missing ones (`updateLeaderAndIsrCache`).
     pub(super) fn learn_states(&mut self, partitions: &[TopicPartition], results: &Results) -> Result<(), Failure> {
         for (partition, result) in partitions.iter().zip(results) {
             match result {
@@ -226,22 +226,22 @@ impl KafkaController {
     }
 }
 
-/// A read of a topic's assignment.
+/// Returns the operation that reads a topic's assignment.
 pub(super) fn read_topic(topic: Topic) -> Op {
     Op::GetData { path: znode::topic_path(topic), watch: false }
 }
 
-/// A read of a partition's state.
+/// Returns the operation that reads a partition's state.
 pub(super) fn read_state(partition: TopicPartition) -> Op {
     Op::GetData { path: znode::partition_state_path(partition), watch: false }
 }
 
-/// A partition's new state as the content of its znode.
+/// Encodes a partition state as znode data.
 pub(super) fn state_data(state: &crate::kafka::protocol::LeaderAndIsr, controller_epoch: i32) -> Data {
     znode::encode(&PartitionStateZnode::new(state, controller_epoch))
 }
 
-/// The names of children; a missing parent has none.
+/// Returns the child names from a GetChildren result; empty if the parent is missing.
 pub(super) fn child_names(results: &Results) -> Result<Vec<Path>, Failure> {
     match results.first() {
         Some(Ok(OpResult::Children { names, .. })) => Ok(names.clone()),
@@ -250,7 +250,7 @@ pub(super) fn child_names(results: &Results) -> Result<Vec<Path>, Failure> {
     }
 }
 
-/// The topics among names; others are not of the model.
+/// Parses and sorts topic names, ignoring names that the model does not use.
 pub(super) fn topics_of(names: &[Path]) -> Vec<Topic> {
     let mut topics: Vec<Topic> = names.iter().filter_map(|name| Topic::parse(name)).collect();
     topics.sort_unstable();

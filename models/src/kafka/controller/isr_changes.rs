@@ -1,5 +1,5 @@
-//! `processIsrChangeNotification`: before protocol 2.7 leaders write the ISR themselves and name the partitions in a
-//! notification node; the controller reads them again and tells everybody.
+//! `processIsrChangeNotification`: before protocol 2.7, leaders write the ISR themselves and list the partitions in a
+//! notification znode. The controller rereads those partitions and sends UpdateMetadata to all brokers.
 
 use super::KafkaController;
 use super::failover::{child_names, read_state};
@@ -10,7 +10,7 @@ use crate::kafka::znode::{self, IsrChangeZnode};
 use crate::zk::protocol::{ANY_VERSION, Op, OpResult, Path, ZkError};
 
 impl KafkaController {
-    /// Lists the notifications, with the watch armed again.
+    /// Lists the notifications and re-arms the watch.
     pub(super) fn read_isr_changes(&mut self, io: &mut Io<'_, '_>) {
         let list = Op::GetChildren { path: znode::ISR_CHANGE_NOTIFICATION.into(), watch: true };
         self.ask(io, vec![list], Then::IsrChangeNames);
@@ -29,7 +29,7 @@ impl KafkaController {
         for result in results {
             match result {
                 Ok(OpResult::Data { data, .. }) => {
-                    // What cannot be read names nobody (`IsrChangeNotificationZNode.decode`).
+                    // An unparsable notification lists no partitions (`IsrChangeNotificationZNode.decode`).
                     let changes: Option<IsrChangeZnode> = znode::decode(data);
                     partitions.extend(changes.iter().flat_map(IsrChangeZnode::partitions));
                 }
@@ -58,7 +58,7 @@ impl KafkaController {
         Ok(())
     }
 
-    /// The notifications that were listed are done with, whatever came of them.
+    /// Deletes the listed notifications, whether or not processing succeeded.
     pub(super) fn delete_isr_changes(&mut self, io: &mut Io<'_, '_>, names: &[Path]) {
         let deletes = names.iter().map(|name| Op::Delete { path: child(name), version: ANY_VERSION }).collect();
         self.ask_fenced(io, deletes, Then::Ignore);

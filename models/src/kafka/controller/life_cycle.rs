@@ -1,4 +1,4 @@
-//! Who is controller: `maybeResign`, `elect`, `triggerControllerMove`, `onControllerResignation`.
+//! Controller election and resignation: `maybeResign`, `elect`, `triggerControllerMove`, `onControllerResignation`.
 
 use super::KafkaController;
 use super::failover::FailoverStep;
@@ -11,7 +11,7 @@ use crate::observation::Observation;
 use crate::zk::protocol::{ANY_VERSION, CreateMode, Op, OpResult, ZkError};
 
 impl KafkaController {
-    /// `maybeResign`, first half: the watch on `/controller` is armed again.
+    /// First half of `maybeResign`: re-arms the watch on `/controller`.
     pub(super) fn maybe_resign(&mut self, io: &mut Io<'_, '_>) {
         let was_active = self.is_active();
         let arm = Op::Exists { path: znode::CONTROLLER.into(), watch: true };
@@ -52,10 +52,10 @@ impl KafkaController {
         Ok(())
     }
 
-    /// `processControllerChange`, and the handlers of `ControllerMovedException` in `process` and `elect`.
+    /// `processControllerChange`, and the `ControllerMovedException` handlers in `process` and `elect`.
     ///
-    /// `Defect::ControllerVacancyMissed`: they resign and no more, in the belief that the watch on `/controller` brings an
-    /// election when the node goes. But its creation spent that watch, and only now is it armed again.
+    /// With `Defect::ControllerVacancyMissed` they only resign, assuming that the watch on `/controller` triggers an
+    /// election when the znode is deleted. But the znode's creation consumed that watch, and it is only re-armed now.
     pub(super) fn follow_controller_change(&mut self) {
         if self.defects.has(Defect::ControllerVacancyMissed) {
             self.thread.call(Call::MaybeResign);
@@ -64,14 +64,15 @@ impl KafkaController {
         }
     }
 
-    /// The second half of the repaired [`Self::follow_controller_change`], which `maybe_resign` has just told who it is.
+    /// Second half of the fixed [`Self::follow_controller_change`]: starts an election if `maybe_resign` found no
+    /// controller.
     pub(super) fn elect_if_vacant(&mut self) {
         if self.active_controller.is_none() {
             self.thread.call(Call::Elect);
         }
     }
 
-    /// `elect`: if nobody is controller, become it.
+    /// Tries to become controller if there is none (`elect`).
     pub(super) fn elect(&mut self, io: &mut Io<'_, '_>) {
         self.ask(io, vec![read_controller()], Then::ElectRead);
     }
@@ -146,7 +147,7 @@ impl KafkaController {
             _ => None,
         };
         match error {
-            // Somebody was faster, or it was this broker itself and the answer got lost with a connection.
+            // Another broker won, or this one did and the response was lost with the connection.
             Some(ZkError::NodeExists | ZkError::BadVersion) => {
                 self.ask(io, vec![read_controller()], Then::VerifyController { epoch });
                 Ok(())
@@ -197,8 +198,9 @@ impl KafkaController {
         }
     }
 
-    /// `Defect::ZombieAdoptsNewEpoch`, KAFKA-1096: whoever was elected once follows `/controller_epoch`, and takes over
-    /// what he reads there as his own. Repaired: an election alone sets the epoch, and nobody watches the node.
+    /// `Defect::ZombieAdoptsNewEpoch` (KAFKA-1096): a broker that was elected once watches `/controller_epoch` and
+    /// adopts any value that it reads there. With the fix, only an election sets the epoch and the znode is not
+    /// watched.
     pub(super) fn read_new_epoch(&mut self, io: &mut Io<'_, '_>) {
         let read = Op::GetData { path: znode::CONTROLLER_EPOCH.into(), watch: true };
         self.ask(io, vec![read], Then::EpochAdopted);
@@ -211,9 +213,9 @@ impl KafkaController {
         Ok(())
     }
 
-    /// The new session's handler, once the broker is registered. `Defect::ResignThenSeeOwnNode`, KAFKA-4229: it resigns
-    /// whatever has happened since the session began, and the election that follows finds its own node. Repaired: it resigns
-    /// only if `/controller` names another.
+    /// Runs the re-election once the broker has registered in a new session. With `Defect::ResignThenSeeOwnNode`
+    /// (KAFKA-4229) it resigns unconditionally, and the following election finds its own znode. With the fix, it
+    /// resigns only if `/controller` names another broker.
     pub(super) fn reelect_in_new_session(&mut self, io: &mut Io<'_, '_>) {
         if self.defects.has(Defect::ResignThenSeeOwnNode) {
             self.set_active_controller(io, None);
@@ -224,7 +226,8 @@ impl KafkaController {
         }
     }
 
-    /// `triggerControllerMove`: gives the role up so that somebody else, or this broker afresh, may take it.
+    /// Resigns and deletes `/controller`, so that any broker, including this one, can be elected
+    /// (`triggerControllerMove`).
     pub(super) fn trigger_controller_move(&mut self, io: &mut Io<'_, '_>) {
         self.ask(io, vec![read_controller()], Then::MoveRead);
     }
@@ -242,7 +245,7 @@ impl KafkaController {
         Ok(())
     }
 
-    /// `onControllerResignation`. Nobody is told: brokers go by the old controller until a new one speaks.
+    /// `onControllerResignation`. Brokers are not notified, and keep the old controller until a new one contacts them.
     pub(super) fn resign(&mut self, io: &mut Io<'_, '_>) {
         self.handlers_registered = false;
         if let Some(timer) = self.rebalance_timer.take() {
@@ -257,15 +260,16 @@ impl KafkaController {
             self.former = Some(context);
         }
         self.context.changed = true;
-        // `Defect::PoisonedRequestBatch`, KAFKA-12315: the batches keep what the last term left in them, and
-        // `newBatch` of the next term refuses to work. Repaired, as its PR #10089 proposed: a resignation clears them.
+        // `Defect::PoisonedRequestBatch` (KAFKA-12315): the batches keep requests from the last term, so `newBatch`
+        // fails in the next. The fix, as proposed in PR #10089, clears them on resignation.
         if !self.defects.has(Defect::PoisonedRequestBatch) {
             self.partition_batch.clear();
             self.replica_batch.clear();
         }
     }
 
-    /// The event thread has ended: `onControllerResignation` in `KafkaController.shutdown`. The node goes with the session.
+    /// Resigns after the event thread has exited, as `KafkaController.shutdown` does. The znode is deleted with the
+    /// session.
     pub(super) fn close(&mut self, io: &mut Io<'_, '_>) {
         if self.is_active() || self.runs() {
             self.set_active_controller(io, None);
@@ -273,19 +277,20 @@ impl KafkaController {
         }
     }
 
-    /// Whether `/controller` names this broker although no controller runs here, and the rule for that is switched on.
+    /// Returns whether `/controller` names this broker although no controller runs here. Always false with the bug.
     ///
-    /// `Defect::InertController`, KAFKA-13461, KAFKA-13407: the id is believed, the gauge shows 1, nothing works. The
-    /// repaired rule is ours: a broker that finds its own id without having won that election deletes the node and stands
-    /// for election. It does so whether its own session owns the node (an election whose outcome it never learnt) or
-    /// another one (an orphan, or the session of an earlier life): it is registered under `/brokers/ids` by its current
-    /// session, so no other process can be this broker. See [`Self::remove_inert_controller`] for the protection.
+    /// With `Defect::InertController` (KAFKA-13461, KAFKA-13407) the broker trusts the id: the gauge shows 1, but
+    /// nothing works. The fix is our own: a broker that finds its own id without having won that election deletes the
+    /// znode and runs for election. It does so whether the znode belongs to its own session (an election whose result
+    /// it never learnt) or to another (an orphan, or an earlier incarnation's session). That is safe because its
+    /// current session holds the registration under `/brokers/ids`, so no other process can be this broker.
+    /// [`Self::remove_inert_controller`] guards against concurrent elections.
     fn is_inert(&self, stored: Option<BrokerId>) -> bool {
         stored == Some(self.broker) && !self.runs() && !self.defects.has(Defect::InertController)
     }
 
-    /// Deletes an inert `/controller`. Every election rewrites `/controller_epoch`; its version is read first and checked
-    /// with the deletion, so the node of a controller elected in between is never hit.
+    /// Deletes an inert `/controller`. Every election rewrites `/controller_epoch`, so the deletion is conditional on
+    /// that znode's version and never removes a controller elected in between.
     pub(super) fn remove_inert_controller(&mut self, io: &mut Io<'_, '_>) {
         self.ask(io, vec![read_epoch()], Then::InertEpochRead);
     }
@@ -307,7 +312,7 @@ impl KafkaController {
                 Op::Check { path: znode::CONTROLLER_EPOCH.into(), version: epoch_version },
                 Op::Delete { path: znode::CONTROLLER.into(), version: ANY_VERSION },
             ]);
-            // Whatever comes of it, the election that follows reads again.
+            // The result does not matter, because the following election reads the znode again.
             self.ask(io, vec![delete], Then::Ignore);
         }
         Ok(())
@@ -356,7 +361,7 @@ fn controller_epoch(results: &Results) -> Result<Option<(i32, i32)>, Failure> {
     }
 }
 
-/// What is thrown for a result that the caller has no use for.
+/// Returns the exception for an unexpected result.
 pub(super) fn unexpected(result: Option<&Result<OpResult, ZkError>>) -> Failure {
     match result {
         Some(Err(error)) => Failure::Keeper(*error),

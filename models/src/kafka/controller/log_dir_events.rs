@@ -1,5 +1,5 @@
-//! `processLogDirEventNotification`: a broker has lost a log directory. Which replicas were in it, the controller learns from
-//! the errors in the broker's answers to LeaderAndIsr.
+//! `processLogDirEventNotification`: handles a broker's failed log directory. The controller learns which replicas were
+//! in it from the errors in the broker's LeaderAndIsr responses.
 
 use serde::{Deserialize, Serialize};
 
@@ -18,7 +18,7 @@ struct LogDirEventZnode {
     event: u32,
 }
 
-/// The notification of a broker (`propagateLogDirEvent`), to be created in sequence.
+/// Returns the operation that creates a broker's sequential notification znode (`propagateLogDirEvent`).
 pub(in crate::kafka) fn log_dir_event(broker: BrokerId) -> Op {
     // 1 is "a directory failed"; there is no other event.
     let data = znode::encode(&LogDirEventZnode { version: 1, broker: broker.0, event: 1 });
@@ -41,7 +41,7 @@ impl KafkaController {
         Ok(())
     }
 
-    /// `onBrokerLogDirFailure`: LeaderAndIsr, with nothing new in it, for every replica of those brokers.
+    /// Resends the current LeaderAndIsr for every replica on those brokers (`onBrokerLogDirFailure`).
     pub(super) fn on_log_dir_event_brokers(&mut self, paths: Vec<Path>, results: &Results) {
         let broker = |data| znode::decode::<LogDirEventZnode>(data).map(|content| BrokerId(content.broker));
         let brokers = results.iter().filter_map(|result| match result {

@@ -40,14 +40,14 @@ pub(super) struct InProgress {
 }
 
 impl KafkaController {
-    /// An event leaves the queue.
+    /// Records that an event was dequeued.
     pub(super) fn event_begins(&mut self, io: &mut Io<'_, '_>, event: &Event, queued: Instant) {
         let since = io.ctx.now;
         self.metrics.time(io.ctx, Metric::EventQueueTimeMs, since - queued);
         self.in_progress = Some(InProgress { state: event.state(), since });
     }
 
-    /// An event is done: the only moment at which most of the gauges change, so that they stand still with the thread.
+    /// Records that an event has completed. Most gauges change only here, so they freeze while the thread is blocked.
     pub(super) fn event_ends(&mut self, io: &mut Io<'_, '_>) {
         if let Some(InProgress { state, since }) = self.in_progress.take() {
             let took = io.ctx.now - since;
@@ -81,7 +81,7 @@ impl KafkaController {
         self.metrics.set(io.ctx, Metric::GlobalTopicCount, topics);
     }
 
-    /// The thread blocks or falls idle.
+    /// Updates the queue gauges when the thread blocks or becomes idle.
     pub(super) fn thread_rests(&mut self, io: &mut Io<'_, '_>) {
         let state = self.in_progress.map_or(IDLE, |event| event.state);
         self.metrics.set(io.ctx, Metric::ControllerState, state);

@@ -1,11 +1,12 @@
-//! `KafkaController`: the controller of Kafka 3.6 in ZooKeeper mode. Every broker has one; one of them is active.
+//! `KafkaController`: the controller of Kafka 3.6 in ZooKeeper mode. Every broker has one, and one of them is active.
 //!
-//! In reading order: `thread` (the queue, and a blocking thread as a stack of values), `dispatch`, `life_cycle`
-//! (elections and resignations), `failover`, `broker_changes`, the two state machines over `election`,
-//! `alter_partition`, `producer_ids`, `rebalance`, `controlled_shutdown`, `log_dir_events`; below them `context`,
-//! `request_batch`, `channel_manager`; beside them `metrics`, what it tells of itself.
+//! Suggested reading order: `thread` (the event queue, and a blocking thread modelled as a stack of values),
+//! `dispatch`, `life_cycle` (elections and resignations), `failover`, `broker_changes`, the two state machines and
+//! `election`, `alter_partition`, `producer_ids`, `rebalance`, `controlled_shutdown`, `log_dir_events`. They build on
+//! `context`, `request_batch`, `channel_manager` and `metrics`.
 //!
-//! Absent: reassignment, topic deletion, elections asked for by clients, and responses to UpdateMetadata and StopReplica, which the real controller only logs.
+//! Not modelled: reassignment, topic deletion, client-requested elections, and responses to UpdateMetadata and
+//! StopReplica, which Kafka only logs.
 
 mod alter_partition;
 mod broker_changes;
@@ -48,20 +49,19 @@ use crate::defect::{Defect, Defects};
 use crate::id::{BrokerId, ConnId, TimerId};
 use crate::zk::protocol::WatchKind;
 
-/// What its timers carry.
+/// The controller's timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ControllerTimer {
     /// The scheduler's task for moving leadership back to preferred replicas.
     AutoPreferredReplicaLeaderElection = 0,
 }
 
-/// The controller of one broker process, from its start to its death; after a crash a new one is made.
+/// The controller of one broker process. A crash replaces it with a new one.
 ///
-/// The owner calls [`Self::startup`] once the broker is registered, then routes everything here that belongs to it:
-/// answers of its batches and all watches to [`Self::on_zk_answer`], inputs of connections that it [`Self::owns`] to
-/// [`Self::on_conn`], timers by their types. On expiry of the session it calls [`Self::expire`], waits until
-/// [`Self::expire_started`] (so long does the real hand-over wait, KAFKA-8532), makes a new handle, and calls
-/// [`Self::session_renewed`].
+/// The owner calls [`Self::startup`] once the broker is registered. It then routes the responses to the controller's
+/// batches and all watches to [`Self::on_zk_answer`], inputs on connections that the controller [`Self::owns`] to
+/// [`Self::on_conn`], and timers by type. When the session expires, it calls [`Self::expire`], waits for
+/// [`Self::expire_started`] (as Kafka does, KAFKA-8532), creates a new handle, and calls [`Self::session_renewed`].
 #[derive(Clone, Debug, Hash)]
 pub struct KafkaController {
     broker: BrokerId,
@@ -72,18 +72,18 @@ pub struct KafkaController {
     broker_epoch: i64,
     context: ControllerContext,
     thread: EventThread,
-    /// What the last term knew, for events that outlived it; only with `Defect::ResignedControllerStillListens`. While such
-    /// an event is in progress it changes places with `context`.
+    /// Context of the previous term, for events that outlive it; only with `Defect::ResignedControllerStillListens`. It
+    /// is swapped with `context` while such an event runs.
     former: Option<ControllerContext>,
     in_former_term: bool,
-    /// Of the partition state machine.
+    /// Request batch of the partition state machine.
     partition_batch: RequestBatch,
-    /// Of the replica state machine.
+    /// Request batch of the replica state machine.
     replica_batch: RequestBatch,
     channels: ControllerChannelManager,
-    /// Whether the child handlers are registered: without them a watch fires into nothing.
+    /// Whether the child change handlers are registered. Without them, watches are ignored.
     handlers_registered: bool,
-    /// Whether the last `triggerOnlinePartitionStateChange` elected anybody.
+    /// Whether the last `triggerOnlinePartitionStateChange` elected any leader.
     elected_some: bool,
     rebalance_timer: Option<TimerId>,
     metrics: Metrics,
@@ -91,7 +91,7 @@ pub struct KafkaController {
 }
 
 impl KafkaController {
-    /// The controller of a broker that has just started. `addresses` are those of all brokers, this one included.
+    /// Creates the controller of a newly started broker. `addresses` covers all brokers, including this one.
     pub fn new(broker: BrokerId, config: Arc<BrokerConfig>, defects: Defects, addresses: Addresses) -> Self {
         Self {
             broker,
@@ -114,19 +114,20 @@ impl KafkaController {
         }
     }
 
-    /// The broker is registered with `broker_epoch`: stand for election.
+    /// Runs for election, once the broker has registered with `broker_epoch`.
     pub fn startup(&mut self, io: &mut Io<'_, '_>, broker_epoch: i64) {
         self.broker_epoch = broker_epoch;
         self.put(io, Event::Startup);
     }
 
-    /// The session expired: whatever is queued is dropped, and the controller resigns as soon as its thread is free.
+    /// Handles session expiry: drops the queued events, and resigns as soon as the event thread is free.
     pub fn expire(&mut self, io: &mut Io<'_, '_>) {
         self.thread.expire_pending = true;
         if self.defects.has(Defect::ResignedControllerStillListens) {
             self.thread.keep();
         } else {
-            // The expiry wakes two threads: this one, if it waits for a connection, and the one that clears the queue.
+            // The expiry wakes two threads: the event thread, if it is waiting for a connection, and the one that
+            // clears the queue.
             let is_first = io.zk.wakes_controller() && io.ctx.random.chance(1, 2);
             let begun = if is_first { self.thread.take_first() } else { None };
             self.preempt(io);
@@ -137,31 +138,30 @@ impl KafkaController {
         self.put(io, Event::Expire);
     }
 
-    /// Whether the thread has begun with the last [`Self::expire`]: false while an earlier event still blocks it.
+    /// Returns whether the thread has started on the last [`Self::expire`]; false while an earlier event blocks it.
     pub fn expire_started(&self) -> bool {
         !self.thread.expire_pending
     }
 
-    /// The new session handle exists: register again, then stand for election.
+    /// Registers again and runs for election, once the new session handle exists.
     pub fn session_renewed(&mut self, io: &mut Io<'_, '_>) {
         self.thread.kept_may_run = true;
         self.put(io, Event::RegisterBrokerAndReelect);
     }
 
-    /// `KafkaController.shutdown`: the thread ends after the event that it is at, which may take for ever without ZooKeeper,
-    /// and the controller resigns.
+    /// `KafkaController.shutdown`: resigns after the current event, which can block forever without ZooKeeper.
     pub fn shutdown(&mut self, io: &mut Io<'_, '_>) {
         self.preempt(io);
         self.thread.closing = true;
         self.pump(io);
     }
 
-    /// Whether [`Self::shutdown`] has come to its end.
+    /// Returns whether [`Self::shutdown`] has completed.
     pub fn is_shut(&self) -> bool {
         self.thread.closing && self.thread.is_idle()
     }
 
-    /// `clearAndPut`: what is queued is dropped; of the modelled events only controlled shutdown is answered then.
+    /// Drops the queued events (`clearAndPut`). Of the modelled events, only controlled shutdown gets a response.
     fn preempt(&mut self, io: &mut Io<'_, '_>) {
         let acted = self.thread.acted;
         for (_, event) in self.thread.clear() {
@@ -172,7 +172,7 @@ impl KafkaController {
         self.thread.acted = acted;
     }
 
-    /// Takes an answer to one of the controller's own batches, or any watch. Others are ignored.
+    /// Handles a response to one of the controller's batches, or any watch. Other responses are ignored.
     pub fn on_zk_answer(&mut self, io: &mut Io<'_, '_>, answer: ZkAnswer) {
         match answer {
             ZkAnswer::Replies(batch, replies) if self.thread.waits_for(batch) => self.on_replies(io, replies),
@@ -198,12 +198,12 @@ impl KafkaController {
         }
     }
 
-    /// A leader asks for changes of ISRs. Answered on `origin`, unless the session expires before its turn comes.
+    /// Queues a leader's AlterPartition request. It is answered on `origin`, unless the session expires first.
     pub fn on_alter_partition(&mut self, io: &mut Io<'_, '_>, origin: Origin, request: Arc<AlterPartitionRequest>) {
         self.put(io, Event::AlterPartition { origin, request });
     }
 
-    /// A broker asks for a block of producer ids. Answered on `origin`, unless the session expires before its turn comes.
+    /// Queues a request for a block of producer ids. It is answered on `origin`, unless the session expires first.
     pub fn on_allocate_producer_ids(
         &mut self,
         io: &mut Io<'_, '_>,
@@ -214,7 +214,7 @@ impl KafkaController {
         self.put(io, Event::AllocateProducerIds { origin, broker, broker_epoch });
     }
 
-    /// A broker asks to be relieved of its leaderships. Answered on `origin`.
+    /// Queues a ControlledShutdown request, which is answered on `origin`.
     pub fn on_controlled_shutdown(&mut self, io: &mut Io<'_, '_>, origin: Origin, broker: BrokerId, broker_epoch: i64) {
         self.put(io, Event::ControlledShutdown { origin, broker, broker_epoch });
     }
@@ -224,7 +224,7 @@ impl KafkaController {
         self.channels.owns(conn)
     }
 
-    /// Something happened on a connection that it owns.
+    /// Handles an event on one of the controller's connections.
     pub fn on_conn(&mut self, io: &mut Io<'_, '_>, input: ConnInput) {
         // Responses to UpdateMetadata and StopReplica would be events that do nothing but log.
         let answer = self.channels.on_conn(io.ctx, input);
@@ -235,13 +235,13 @@ impl KafkaController {
         }
     }
 
-    /// A timer of one of its connections fired.
+    /// Handles a timer of one of the controller's channels.
     pub fn on_channel_timer(&mut self, io: &mut Io<'_, '_>, timer: ChannelTimer) {
         self.channels.on_timer(io.ctx, timer);
         self.thread_rests(io);
     }
 
-    /// A timer of its own fired.
+    /// Handles one of the controller's own timers.
     pub fn on_timer(&mut self, io: &mut Io<'_, '_>, timer: ControllerTimer) {
         match timer {
             ControllerTimer::AutoPreferredReplicaLeaderElection => {
@@ -251,29 +251,29 @@ impl KafkaController {
         }
     }
 
-    /// The czxid of the last registration; -1 before the first.
+    /// Returns the czxid of the last registration; -1 before the first.
     pub fn broker_epoch(&self) -> i64 {
         self.broker_epoch
     }
 
-    /// Whether this broker takes itself for the active controller: the gauge ActiveControllerCount.
+    /// Returns whether this broker considers itself the active controller (ActiveControllerCount).
     pub fn is_active(&self) -> bool {
         self.active_controller == Some(self.broker)
     }
 
-    /// Whether an election has been won and not been followed by a resignation. Differs from [`Self::is_active`] where
-    /// `Defect::InertController` strikes.
+    /// Returns whether it has won an election and not resigned since. Differs from [`Self::is_active`] with
+    /// `Defect::InertController`.
     fn runs(&self) -> bool {
         self.context.epoch > 0
     }
 
-    /// Whether it is the active controller in deed.
+    /// Returns whether it is both marked active and actually running.
     fn acts(&self) -> bool {
         self.is_active() && self.runs()
     }
 
-    /// What every handler asks first. `Defect::ResignedControllerStillListens`: listeners of an earlier term do not ask
-    /// (KAFKA-4447).
+    /// The check at the start of every handler. With `Defect::ResignedControllerStillListens`, listeners of an earlier
+    /// term skip it (KAFKA-4447).
     fn takes_itself_for_active(&self) -> bool {
         self.is_active() || self.in_former_term
     }

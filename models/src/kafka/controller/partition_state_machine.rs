@@ -1,4 +1,4 @@
-//! `ZkPartitionStateMachine`: partitions get their first leader, lose it, and get another.
+//! `ZkPartitionStateMachine`: partition initialisation and leader election.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,10 +16,10 @@ use crate::kafka::protocol::LeaderAndIsr;
 use crate::kafka::znode::{self, PartitionStateZnode};
 use crate::zk::protocol::{CreateMode, Op, OpResult, ZkError};
 
-/// First states to be written.
+/// Initial partition states to write.
 pub(super) type Initialization = Vec<(TopicPartition, LeaderAndIsr)>;
 
-/// A round of elections: as read, then as to be written with the receivers of LeaderAndIsr.
+/// One round of elections: first the states as read, then the states to write with their LeaderAndIsr recipients.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Election {
     strategy: Strategy,
@@ -40,7 +40,7 @@ impl KafkaController {
         self.thread.call(Call::TriggerOnlinePartitions);
     }
 
-    /// To OfflinePartition: in memory only.
+    /// Moves partitions to OfflinePartition, in memory only.
     pub(super) fn partitions_offline(&mut self, partitions: &[TopicPartition]) {
         if !self.partition_batch.is_empty() {
             return;
@@ -59,7 +59,7 @@ impl KafkaController {
         self.partitions_online(&partitions, Strategy::Offline);
     }
 
-    /// To OnlinePartition: partitions that never had a leader get their first state, the others an election.
+    /// Moves partitions to OnlinePartition: new ones are initialised, and the others get an election.
     pub(super) fn partitions_online(&mut self, partitions: &[TopicPartition], strategy: Strategy) {
         // `newBatch` throws IllegalStateException, which `handleStateChanges` logs.
         if partitions.is_empty() || !self.partition_batch.is_empty() {
@@ -145,7 +145,7 @@ impl KafkaController {
             match result {
                 Ok(_) => self.initialized(partition, state),
                 Err(ZkError::NodeExists) if !self.defects.has(Defect::InitialStateReplyLost) => found.push(partition),
-                // Logged; the partition stays New until the next occasion.
+                // Kafka logs the error; the partition stays New until the next trigger.
                 Err(_) => {}
             }
         }
@@ -156,8 +156,8 @@ impl KafkaController {
         Ok(())
     }
 
-    /// States that were there already: the first answer was lost with the connection, and the repeated creation met the node that
-    /// the first one had made.
+    /// Handles state znodes that already existed because the first create succeeded, its response was lost with the
+    /// connection, and it was retried.
     pub(super) fn on_init_found(
         &mut self,
         partitions: &[TopicPartition],
@@ -179,7 +179,7 @@ impl KafkaController {
         Ok(())
     }
 
-    /// A partition has its first state: its replicas hear of it.
+    /// Records a partition's initial state and notifies its replicas.
     fn initialized(&mut self, partition: TopicPartition, state: LeaderAndIsr) {
         let recipients = state.isr.to_vec();
         self.context.put_leadership(partition, state, self.context.epoch);
@@ -193,7 +193,7 @@ impl KafkaController {
         }
     }
 
-    /// `doElectLeaderForPartitions`: the state nodes are read again, for they alone are authoritative.
+    /// `doElectLeaderForPartitions`. Rereads the state znodes, since only they are authoritative.
     pub(super) fn elect_leaders(&mut self, io: &mut Io<'_, '_>, partitions: Vec<TopicPartition>, strategy: Strategy) {
         let reads = partitions.iter().map(|p| read_state(*p)).collect();
         self.ask(io, reads, Then::ElectionStates { partitions, strategy });
@@ -237,7 +237,7 @@ impl KafkaController {
         let default = self.config.unclean_leader_election_enable;
         let unclean: BTreeMap<Topic, Option<bool>> =
             topics.iter().copied().zip(results.iter().map(|result| allows_unclean(result, default))).collect();
-        // Before KAFKA-1028 (R17a) nobody asked whether an election outside the ISR is allowed.
+        // Before KAFKA-1028 (R17a), unclean elections were always allowed.
         let always = self.defects.has(Defect::UncleanElectionDefault);
         let mut writes = Vec::new();
         for (partition, state, _) in valid.partitions {
@@ -279,7 +279,7 @@ impl KafkaController {
                     self.elected_some = true;
                 }
                 Err(ZkError::BadVersion) => again.push(partition),
-                // Logged; the partition keeps its state until the next occasion.
+                // Kafka logs the error; the partition keeps its state until the next trigger.
                 _ => {}
             }
         }
@@ -290,14 +290,14 @@ impl KafkaController {
     }
 }
 
-/// The state that a controller of `epoch` may replace: none if a newer controller has written it.
+/// Returns the state that a controller of `epoch` may replace, or `None` if a newer controller wrote it.
 pub(super) fn writable_state(result: &Result<OpResult, ZkError>, epoch: i32) -> Option<LeaderAndIsr> {
     let Ok(OpResult::Data { data, stat }) = result else { return None };
     let content: PartitionStateZnode = znode::decode(data)?;
     (content.controller_epoch <= epoch).then(|| content.state(stat.version))
 }
 
-/// A write of a state, on condition of the partition epoch that was read.
+/// Returns the operation that writes a state, conditional on the partition epoch that was read.
 pub(super) fn write_state(partition: TopicPartition, state: &LeaderAndIsr, controller_epoch: i32) -> Op {
     Op::SetData {
         path: znode::partition_state_path(partition),
@@ -310,7 +310,8 @@ fn create(path: &str, data: &str) -> Op {
     Op::Create { path: path.into(), data: data.into(), mode: CreateMode::Persistent }
 }
 
-/// Whether the next level is to be created: an exception ends the initialisation, results do not matter.
+/// Returns whether to create the next level of znodes. An exception ends the initialisation; individual results are
+/// ignored.
 fn goes_on(outcome: Result<Results, Failure>) -> Result<bool, Failure> {
     match outcome {
         Err(Failure::ControllerMoved) => Err(Failure::ControllerMoved),
@@ -318,7 +319,7 @@ fn goes_on(outcome: Result<Results, Failure>) -> Result<bool, Failure> {
     }
 }
 
-/// Content of `/config/topics/T`, as far as it matters here.
+/// The relevant part of `/config/topics/T`.
 #[derive(Deserialize)]
 struct ConfigZnode {
     #[serde(default)]

@@ -13,7 +13,7 @@ use crate::zk::protocol::{Op, OpResult, ZkError};
 /// `ProducerIdsBlock.PRODUCER_ID_BLOCK_SIZE`.
 const BLOCK: u32 = 1000;
 
-/// Content of `/latest_producer_id_block`: the last block given away.
+/// Content of `/latest_producer_id_block`: the last block allocated.
 #[derive(Serialize, Deserialize)]
 struct ProducerIdBlockZnode {
     version: u32,
@@ -46,7 +46,7 @@ impl KafkaController {
         }
     }
 
-    /// `getNewProducerIdBlock`: read, then write on condition of the version read, until nobody else was faster.
+    /// `getNewProducerIdBlock`: reads the znode and writes it conditionally, retrying on a version conflict.
     pub(super) fn read_producer_id_block(&mut self, io: &mut Io<'_, '_>, origin: Origin, broker: BrokerId) {
         let read = Op::GetData { path: znode::PRODUCER_ID_BLOCK.into(), watch: false };
         self.ask(io, vec![read], Then::ProducerIdBlockRead { origin, broker });

@@ -1,4 +1,4 @@
-//! `checkAndTriggerAutoLeaderRebalance`: leadership goes back to preferred replicas from time to time.
+//! `checkAndTriggerAutoLeaderRebalance`: periodically moves leadership back to the preferred replicas.
 
 use std::collections::BTreeMap;
 
@@ -24,7 +24,7 @@ impl KafkaController {
         }
     }
 
-    /// `partitions` are those that `broker` is to lead by their assignment.
+    /// Elects `broker` for `partitions`, whose preferred leader it is, if its imbalance exceeds the threshold.
     pub(super) fn rebalance_broker(&mut self, broker: BrokerId, partitions: &[TopicPartition]) {
         let elsewhere =
             |p: &&TopicPartition| self.context.leadership(**p).is_some_and(|l| l.state.leader != Some(broker));

@@ -1,4 +1,4 @@
-//! `ZkReplicaStateMachine`: replicas are told of their partitions, and leave the ISR with their broker.
+//! `ZkReplicaStateMachine`: sends partition states to replicas, and removes offline replicas from the ISR.
 
 use super::KafkaController;
 use super::context::{ReplicaGroups, ReplicaState};
@@ -14,10 +14,10 @@ use crate::zk::protocol::{OpResult, ZkError};
 pub(super) struct Removal {
     broker: BrokerId,
     remaining: Vec<TopicPartition>,
-    /// Under way in this round.
+    /// Writes in flight in this round.
     writes: Vec<(TopicPartition, LeaderAndIsr)>,
     removed: Vec<TopicPartition>,
-    /// Never had a leader: nothing to remove.
+    /// Partitions that never had a leader, and so have no ISR.
     unled: Vec<TopicPartition>,
 }
 
@@ -84,8 +84,8 @@ impl KafkaController {
         self.replica_batch.flush(io.ctx, self.broker, &self.context, &mut self.channels);
     }
 
-    /// To OfflineReplica, one broker. StopReplica enters the batch before the fence is tried: that is what
-    /// `Defect::PoisonedRequestBatch` lives on.
+    /// Moves one broker's replicas to OfflineReplica. StopReplica is added to the batch before the fenced write, which
+    /// is the cause of `Defect::PoisonedRequestBatch`.
     pub(super) fn remove_from_isr(&mut self, broker: BrokerId, partitions: Vec<TopicPartition>) {
         let valid: Vec<TopicPartition> = partitions
             .into_iter()
@@ -99,7 +99,7 @@ impl KafkaController {
         self.thread.call(Call::RemovalRound(removal));
     }
 
-    /// `doRemoveReplicasFromIsr`, until no write was overtaken by another.
+    /// Runs one round of `doRemoveReplicasFromIsr`. Rounds repeat until no write has a version conflict.
     pub(super) fn removal_round(&mut self, io: &mut Io<'_, '_>, mut removal: Removal) {
         if removal.remaining.is_empty() {
             return self.finish_removal(&mut removal);
@@ -183,8 +183,8 @@ impl KafkaController {
     }
 }
 
-/// The state without a dead member: no leader if it was that, and never an empty ISR. The leader epoch rises even if the
-/// leader stays.
+/// Returns the state without the `dead` broker. The partition loses its leader if that was `dead`, but the ISR never
+/// becomes empty. The leader epoch increases even if the leader stays.
 fn without(state: &LeaderAndIsr, dead: BrokerId) -> LeaderAndIsr {
     let isr = if state.isr.len() == 1 {
         std::sync::Arc::clone(&state.isr)

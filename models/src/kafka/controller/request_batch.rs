@@ -1,4 +1,4 @@
-//! `ControllerBrokerRequestBatch`: requests gathered while states change, flushed as one request per broker and kind.
+//! `ControllerBrokerRequestBatch`: collects requests during state changes, and flushes one request per broker and kind.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -11,7 +11,7 @@ use crate::kafka::protocol::{
 };
 use crate::world::Ctx;
 
-/// A batch. It belongs to the process, not to the controller's term: see `Defect::PoisonedRequestBatch`.
+/// A request batch. It belongs to the process, not to the controller's term; see `Defect::PoisonedRequestBatch`.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct RequestBatch {
     leader_and_isr: BTreeMap<BrokerId, BTreeMap<TopicPartition, PartitionLeadership>>,
@@ -27,12 +27,12 @@ impl RequestBatch {
         self.leader_and_isr.is_empty() && self.stop_replica.is_empty() && self.metadata_brokers.is_empty()
     }
 
-    /// Forgets everything.
+    /// Discards all requests.
     pub(super) fn clear(&mut self) {
         *self = Self::default();
     }
 
-    /// `addLeaderAndIsrRequestForBrokers`: tells `brokers` the cached leadership, and everybody by UpdateMetadata.
+    /// Adds LeaderAndIsr for `brokers` and UpdateMetadata for all live brokers (`addLeaderAndIsrRequestForBrokers`).
     pub(super) fn add_leader_and_isr(
         &mut self,
         context: &ControllerContext,
@@ -74,8 +74,8 @@ impl RequestBatch {
         );
     }
 
-    /// `sendRequestsToBrokers`: LeaderAndIsr, then UpdateMetadata, then StopReplica, to brokers that are alive. Controller
-    /// epoch and broker epochs are those of this moment, however long the requests will wait in their queues.
+    /// Sends LeaderAndIsr, then UpdateMetadata, then StopReplica to the live brokers (`sendRequestsToBrokers`). The
+    /// controller and broker epochs are fixed now, however long the requests stay queued.
     pub(super) fn flush(
         &mut self,
         ctx: &mut Ctx<'_>,

@@ -1,5 +1,6 @@
-//! The event thread: one queue, one event at a time, and a call stack made of values, because the real thread blocks in
-//! ZooKeeper in the middle of an event (`ControllerEventManager`, `KafkaZkClient.retryRequestsUntilConnected`).
+//! The controller's event thread (`ControllerEventManager`): one queue, processed one event at a time. The call stack
+//! is modelled as data, because Kafka's thread blocks on ZooKeeper in the middle of an event
+//! (`KafkaZkClient.retryRequestsUntilConnected`).
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -23,13 +24,13 @@ use crate::time::Instant;
 use crate::world::Ctx;
 use crate::zk::protocol::{Op, OpResult, Path, ZkError};
 
-/// What the thread reaches while it runs.
+/// The I/O context of the event thread.
 pub struct Io<'a, 'c> {
-    /// The world.
+    /// The process context.
     pub ctx: &'a mut Ctx<'c>,
-    /// ZooKeeper.
+    /// The ZooKeeper client.
     pub zk: &'a mut dyn ZkRequests,
-    /// Where brokers are answered.
+    /// Sender for responses to brokers.
     pub answers: &'a mut Answers,
 }
 
@@ -69,10 +70,10 @@ pub(super) enum Event {
     AutoPreferredReplicaLeaderElection,
 }
 
-/// What an event's handler throws.
+/// An exception thrown by an event handler.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Failure {
-    /// `ControllerMovedException`: the fence held, or an election was lost.
+    /// `ControllerMovedException`: the epoch check failed, or an election was lost.
     ControllerMoved,
     /// `ZooKeeperClientExpiredException`.
     SessionExpired,
@@ -87,9 +88,9 @@ pub(super) enum Failure {
 pub(super) enum Frame {
     /// To be run when reached.
     Call(Call),
-    /// To be resumed at once: there was nothing to ask ZooKeeper.
+    /// A continuation to resume immediately, because its ZooKeeper batch was empty.
     Ready(Then),
-    /// A `try` block: skipped when reached, asked when a failure comes up the stack.
+    /// A `try` block: skipped in normal execution, and consulted when a failure unwinds the stack.
     Guard(Guard),
 }
 
@@ -127,7 +128,7 @@ pub(super) enum Call {
     DeleteLogDirEvents(Vec<Path>),
 }
 
-/// What the answers of ZooKeeper are for.
+/// The continuation that receives a ZooKeeper response.
 #[derive(Clone, Debug, Hash)]
 pub(super) enum Then {
     StartupWatchArmed,
@@ -156,7 +157,7 @@ pub(super) enum Then {
         epoch_version: i32,
     },
     MoveRead,
-    /// Nothing; only the fence matters.
+    /// Discards the results; only the epoch check matters.
     Ignore,
     Failover(FailoverStep),
     BrokerIds(BrokersFor),
@@ -198,31 +199,31 @@ pub(super) enum Then {
     },
 }
 
-/// Who catches what.
+/// An exception handler.
 #[derive(Clone, Copy, Debug, Hash)]
 pub(super) enum Guard {
-    /// `KafkaController.process`: a lost fence leads to `maybeResign`, anything else is logged.
+    /// `KafkaController.process`: a failed epoch check leads to `maybeResign`; other exceptions are logged.
     Process,
     /// `elect`: a lost race leads to `maybeResign`, anything else to `triggerControllerMove`.
     Elect,
-    /// `triggerControllerMove`: a lost fence is fine.
+    /// `triggerControllerMove`: a failed epoch check is ignored.
     Move,
-    /// `handleStateChanges` of either state machine: a lost fence goes on, anything else is logged. What the request batch
-    /// holds by then stays in it.
+    /// `handleStateChanges` of either state machine: a failed epoch check propagates; other exceptions are logged. The
+    /// request batch keeps its contents.
     StateMachine,
-    /// `processAlterPartition`: everything is answered with UNKNOWN_SERVER_ERROR.
+    /// `processAlterPartition`: any exception is answered with UNKNOWN_SERVER_ERROR.
     AlterPartition(Origin),
     /// `processAllocateProducerIds`: likewise.
     AllocateProducerIds(Origin),
-    /// `processControlledShutdown`: answered with whatever was thrown.
+    /// `processControlledShutdown`: the exception becomes the response's error.
     ControlledShutdown(Origin),
     /// The `finally` of `processAutoPreferredReplicaLeaderElection`.
     Rebalance,
-    /// The `finally` of `processIsrChangeNotification`: the call behind it is made in any case.
+    /// The `finally` of `processIsrChangeNotification`: the following call always runs.
     IsrChanges,
 }
 
-/// What the thread waits for.
+/// The ZooKeeper batch that the thread is blocked on.
 #[derive(Clone, Debug, Hash)]
 struct Wait {
     batch: ZkBatch,
@@ -231,11 +232,11 @@ struct Wait {
     then: Then,
 }
 
-/// A controller's right to write, and what it asked to be written.
+/// The controller epoch that fences a batch of writes, and the paths written.
 #[derive(Clone, Debug, Hash)]
 struct Fence {
     epoch: i32,
-    /// Whether the store checks it; see `Defect::UnfencedControllerWrites`.
+    /// Whether ZooKeeper checks the epoch; see `Defect::UnfencedControllerWrites`.
     checked: bool,
     paths: Vec<Path>,
 }
@@ -246,12 +247,11 @@ pub(super) type Results = Vec<Result<OpResult, ZkError>>;
 /// The event thread's own state.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct EventThread {
-    /// With the time since when they wait.
+    /// Queued events with their enqueue times.
     queue: VecDeque<(Instant, Event)>,
-    /// Events from before a resignation that are to be handled all the same, only with
-    /// `Defect::ResignedControllerStillListens`.
+    /// Events from before a resignation that still run; only with `Defect::ResignedControllerStillListens`.
     kept: VecDeque<(Instant, Event)>,
-    /// Whether there is a new session for them.
+    /// Whether the new session exists, so that they can run.
     pub(super) kept_may_run: bool,
     /// Whether an event is in progress.
     busy: bool,
@@ -261,7 +261,7 @@ pub(super) struct EventThread {
     pub(super) expire_pending: bool,
     /// `ShutdownEventThread`: no further event is begun.
     pub(super) closing: bool,
-    /// Whether the event in progress wrote or answered.
+    /// Whether the current event has written to ZooKeeper or sent a response.
     pub(super) acted: bool,
 }
 
@@ -271,29 +271,30 @@ impl EventThread {
         self.queue.push_back((now, event));
     }
 
-    /// The event that is next, with the time since when it waits.
+    /// Dequeues the next event and its enqueue time.
     pub(super) fn take_first(&mut self) -> Option<(Instant, Event)> {
         self.queue.pop_front()
     }
 
-    /// First half of `ControllerEventManager.clearAndPut`: gives back what was queued. Of the modelled events few answer when
-    /// they are preempted: the leader whose AlterPartition is drained waits for its own time-out (KAFKA-10193 covers others).
+    /// First half of `ControllerEventManager.clearAndPut`: drains and returns the queue. Few modelled events respond
+    /// when preempted, so a leader whose AlterPartition is drained waits for its own timeout (KAFKA-10193 covers
+    /// others).
     pub(super) fn clear(&mut self) -> VecDeque<(Instant, Event)> {
         std::mem::take(&mut self.queue)
     }
 
-    /// Instead of [`EventThread::clear`]: what is queued comes after the new session.
+    /// Alternative to [`EventThread::clear`] that defers the queued events until the new session exists.
     pub(super) fn keep(&mut self) {
         self.kept_may_run = false;
         self.kept.append(&mut self.queue);
     }
 
-    /// Puts an event that waits since `queued` before all others.
+    /// Puts an event, enqueued at `queued`, at the front of the queue.
     pub(super) fn put_first(&mut self, event: Event, queued: Instant) {
         self.queue.push_front((queued, event));
     }
 
-    /// How many events wait.
+    /// Returns the number of queued events.
     pub(super) fn waiting(&self) -> usize {
         self.queue.len()
     }
@@ -303,12 +304,12 @@ impl EventThread {
         !self.busy && self.wait.is_none() && self.stack.is_empty()
     }
 
-    /// Runs `frames` in order before whatever else is to be done. A guard stands after the calls that it guards.
+    /// Pushes `frames` so that they run next, in order. A guard comes after the calls that it guards.
     pub(super) fn push<const N: usize>(&mut self, frames: [Frame; N]) {
         self.stack.extend(frames.into_iter().rev());
     }
 
-    /// As [`EventThread::push`], one call.
+    /// Pushes a single call; see [`EventThread::push`].
     pub(super) fn call(&mut self, call: Call) {
         self.stack.push(Frame::Call(call));
     }
@@ -346,7 +347,7 @@ impl KafkaController {
         self.thread_rests(io);
     }
 
-    /// What was kept from an earlier term runs once nothing else is queued, and with what that term knew.
+    /// Returns the next event. Events kept from an earlier term run last, with that term's context.
     fn next_event(&mut self) -> Option<(Instant, Event)> {
         if let Some(next) = self.thread.queue.pop_front() {
             return Some(next);
@@ -359,12 +360,12 @@ impl KafkaController {
         Some(next)
     }
 
-    /// Asks ZooKeeper and blocks.
+    /// Submits a ZooKeeper batch and blocks.
     pub(super) fn ask(&mut self, io: &mut Io<'_, '_>, ops: Vec<Op>, then: Then) {
         self.block(io, ops, None, then);
     }
 
-    /// Asks ZooKeeper for writes that happen only while this controller's epoch is the newest, and blocks
+    /// Submits writes that succeed only while this controller's epoch is the latest, and blocks
     /// (`wrapRequestWithControllerEpochCheck`, KAFKA-6082).
     pub(super) fn ask_fenced(&mut self, io: &mut Io<'_, '_>, ops: Vec<Op>, then: Then) {
         let (epoch, version) = (self.context.epoch, self.context.epoch_zk_version);
@@ -397,11 +398,11 @@ impl KafkaController {
     }
 
     fn wait(&mut self, batch: ZkBatch, fence: Option<Fence>, then: Then) {
-        assert!(self.thread.wait.is_none(), "one thread blocks once");
+        assert!(self.thread.wait.is_none(), "the event thread is already blocked");
         self.thread.wait = Some(Wait { batch, fence, then });
     }
 
-    /// The answer that the thread waits for has come.
+    /// Resumes the thread with the replies that it waited for.
     pub(super) fn on_replies(&mut self, io: &mut Io<'_, '_>, replies: Vec<ZkReply>) {
         let Some(Wait { fence, then, .. }) = self.thread.wait.take() else { return };
         let outcome = match fence {
@@ -411,13 +412,13 @@ impl KafkaController {
         self.continue_with(io, then, outcome);
     }
 
-    /// The answer that the thread waits for will not come.
+    /// Resumes the thread with a failure.
     pub(super) fn on_wait_failed(&mut self, io: &mut Io<'_, '_>, failure: Failure) {
         let Some(Wait { then, .. }) = self.thread.wait.take() else { return };
         self.continue_with(io, then, Err(failure));
     }
 
-    /// The registration succeeded.
+    /// Resumes the thread after a successful registration.
     pub(super) fn on_registered(&mut self, io: &mut Io<'_, '_>) {
         let Some(Wait { then, .. }) = self.thread.wait.take() else { return };
         self.continue_with(io, then, Ok(Results::new()));
@@ -430,8 +431,8 @@ impl KafkaController {
         self.pump(io);
     }
 
-    /// `unwrapResponseWithControllerEpochCheck`. All requests of the batch had been sent before the first answer is looked
-    /// at, so writes that were accepted are reported even if the fence stopped a later one.
+    /// `unwrapResponseWithControllerEpochCheck`. The whole batch was sent before any reply is examined, so accepted
+    /// writes are reported even if a later one failed the epoch check.
     fn unwrap_fenced(&mut self, io: &mut Io<'_, '_>, fence: &Fence, replies: Vec<ZkReply>) -> Result<Results, Failure> {
         let mut failure = None;
         let mut results = Results::with_capacity(replies.len());
@@ -470,7 +471,7 @@ impl KafkaController {
         io.ctx.observe(Observation::ControllerEffect { epoch, path: Arc::clone(path), zxid });
     }
 
-    /// A failure goes up the stack until somebody catches it.
+    /// Unwinds the stack until a guard catches the failure.
     fn unwind(&mut self, io: &mut Io<'_, '_>, failure: Failure) {
         let moved = failure == Failure::ControllerMoved;
         while let Some(frame) = self.thread.stack.pop() {
@@ -514,8 +515,8 @@ impl KafkaController {
     }
 }
 
-/// Where a state-changing step keeps going although ZooKeeper threw: every request of the batch failed
-/// (`KafkaZkClient.updateLeaderAndIsr` and the readers of partition states catch everything but a lost fence).
+/// Turns an exception into a failed result for each of the `requests`, so that processing continues.
+/// `KafkaZkClient.updateLeaderAndIsr` and the partition state readers catch everything except a failed epoch check.
 pub(super) fn absorb(outcome: Result<Results, Failure>, requests: usize) -> Result<Results, Failure> {
     match outcome {
         Err(Failure::ControllerMoved) => Err(Failure::ControllerMoved),

@@ -1,5 +1,5 @@
-//! `handleRequests` and `retryRequestsUntilConnected`: batches share the permits of one semaphore, and what a lost
-//! connection took is sent again.
+//! `handleRequests` and `retryRequestsUntilConnected`: batches share the permits of one semaphore, and requests lost
+//! with a connection are resent.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -7,16 +7,16 @@ use super::{ZkBatch, ZkReply};
 use crate::zk::client::ZkRequestId;
 use crate::zk::protocol::{Op, ZkError};
 
-/// Who asked for a batch.
+/// Originator of a batch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Asker {
-    /// Somebody outside.
+    /// The controller or the broker.
     User(super::ZkUser),
     /// A step of the registration.
     Registration,
 }
 
-/// How a round of a batch ended.
+/// Result of one attempt at a batch.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Round {
     /// Every request is answered.
@@ -30,11 +30,11 @@ struct Batch {
     asker: Asker,
     ops: Vec<Op>,
     replies: Vec<Option<ZkReply>>,
-    /// Requests of this round that have not come back.
+    /// Number of unanswered requests in this round.
     open: usize,
 }
 
-/// All batches under way.
+/// All pending batches.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Batches {
     last: u64,
@@ -57,13 +57,13 @@ impl Batches {
         (batch, None)
     }
 
-    /// A number that no batch has.
+    /// Allocates a batch id.
     pub(super) fn next_number(&mut self) -> ZkBatch {
         self.last += 1;
         ZkBatch(self.last)
     }
 
-    /// The next request to send, if fewer than `permits` are under way.
+    /// Returns the next request to send, if fewer than `permits` are in flight.
     pub(super) fn next_op(&mut self, permits: usize) -> Option<(ZkBatch, usize, Op)> {
         if self.in_flight.len() >= permits {
             return None;
@@ -73,7 +73,7 @@ impl Batches {
         Some((batch, index, op))
     }
 
-    /// A request was handed to the session handle.
+    /// Records that a request was passed to the session handle.
     pub(super) fn sent(&mut self, request: ZkRequestId, batch: ZkBatch, index: usize) {
         self.in_flight.insert(request, (batch, index));
     }
@@ -84,10 +84,10 @@ impl Batches {
         batch.is_some_and(|batch| batch.asker != Asker::User(super::ZkUser::Broker))
     }
 
-    /// A request came back. Says so if it was the last one of its batch's round.
+    /// Records a reply. Returns the round's result if this was its last reply.
     pub(super) fn on_reply(&mut self, request: ZkRequestId, reply: ZkReply) -> Option<Round> {
         let (number, index) = self.in_flight.remove(&request)?;
-        let batch = self.batches.get_mut(&number).expect("a request under way belongs to a batch");
+        let batch = self.batches.get_mut(&number).expect("an in-flight request belongs to a batch");
         batch.open -= 1;
         if reply.result != Err(ZkError::ConnectionLoss) {
             batch.replies[index] = Some(reply);
@@ -102,7 +102,7 @@ impl Batches {
         Some(Round::Complete(batch.asker, number, batch.replies.into_iter().flatten().collect()))
     }
 
-    /// Queues again what a batch has lost.
+    /// Requeues the lost requests of a batch.
     pub(super) fn retry(&mut self, number: ZkBatch) {
         let Some(batch) = self.batches.get_mut(&number) else { return };
         let lost = (0..batch.ops.len()).filter(|index| batch.replies[*index].is_none());
@@ -111,7 +111,7 @@ impl Batches {
         batch.open = self.queue.len() - before;
     }
 
-    /// Gives a batch up. Returns who asked for it.
+    /// Abandons a batch and returns its originator.
     pub(super) fn give_up(&mut self, number: ZkBatch) -> Option<Asker> {
         self.batches.remove(&number).map(|batch| batch.asker)
     }

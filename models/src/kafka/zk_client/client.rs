@@ -18,16 +18,16 @@ use crate::world::{Ctx, Timer};
 use crate::zk::client::{ZkClientEvent, ZkClientSpec, ZkClientTimer, ZkRequestId, ZooKeeper};
 use crate::zk::protocol::{ClientMessage, Op, ZkError};
 
-/// What a client is made of.
+/// Configuration of a broker's ZooKeeper client.
 #[derive(Clone, Debug, Hash)]
 pub struct KafkaZkSpec {
-    /// Whom it registers.
+    /// The broker to register.
     pub broker: BrokerId,
     /// Session timeout, permits, rack.
     pub config: Arc<BrokerConfig>,
     /// The connect string.
     pub zookeeper: Arc<[Address]>,
-    /// Which defects the registration has.
+    /// Known bugs that are enabled.
     pub defects: Defects,
 }
 
@@ -43,16 +43,16 @@ impl KafkaZkSpec {
     }
 }
 
-/// What the owner has to know of.
+/// A notification for the owner.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ZkNotice {
     /// The session is confirmed, for the first time or again.
     Connected,
-    /// The connection is lost. Nothing is to be done.
+    /// The connection was lost. No action is needed.
     Disconnected,
-    /// The session has expired: to be followed by [`KafkaZkClient::reinitialize`].
+    /// The session has expired. The owner must call [`KafkaZkClient::reinitialize`].
     Expired,
-    /// An answer. Watches are the controller's.
+    /// A response or a watch. Watches always go to the controller.
     Answer(ZkUser, ZkAnswer),
 }
 
@@ -67,13 +67,13 @@ pub struct KafkaZkClient {
     registration: Option<Registration>,
     /// The session of the last successful registration of this process; 0 if there was none.
     remembered_session: SessionId,
-    /// When the session ended, until the controller has asked for something since.
+    /// Time of the session expiry, until the controller's next request.
     expired_at: Option<Instant>,
     notices: VecDeque<ZkNotice>,
 }
 
 impl KafkaZkClient {
-    /// A client whose handle has not been started.
+    /// Creates a client whose handle has not been started.
     pub fn new(spec: KafkaZkSpec) -> Self {
         Self {
             zk: ZooKeeper::new(1, spec.handle()),
@@ -87,12 +87,12 @@ impl KafkaZkClient {
         }
     }
 
-    /// Begins to connect. Once.
+    /// Starts connecting. Call it only once.
     pub fn start(&mut self, ctx: &mut Ctx<'_>) {
         self.zk.start(ctx);
     }
 
-    /// `reinitialize`: a new handle takes the place of a dead one. Connecting goes on by itself, without a deadline.
+    /// Replaces a dead handle with a new one (`reinitialize`), which keeps connecting without a deadline.
     pub fn reinitialize(&mut self, ctx: &mut Ctx<'_>) {
         if self.zk.is_alive() {
             return;
@@ -104,7 +104,8 @@ impl KafkaZkClient {
         self.take(ctx, out);
     }
 
-    /// Ends the session: what it owns in ZooKeeper goes at once. To be followed by nothing but inputs of the handle.
+    /// Closes the session, which deletes its ephemeral znodes immediately. Afterwards the owner may only pass in the
+    /// handle's inputs.
     pub fn close(&mut self, ctx: &mut Ctx<'_>) {
         let mut out = Vec::new();
         self.zk.close(ctx, &mut out);
@@ -126,7 +127,7 @@ impl KafkaZkClient {
         self.zk.is_connected()
     }
 
-    /// The gauge SessionState, as the ordinal of `ZooKeeper.States`.
+    /// Returns the SessionState gauge, as the ordinal of `ZooKeeper.States`.
     pub fn session_state(&self) -> u64 {
         match (self.zk.is_alive(), self.zk.is_connected()) {
             (false, _) => 4,
@@ -140,33 +141,33 @@ impl KafkaZkClient {
         self.zk.owns(conn)
     }
 
-    /// The handle's connection is established.
+    /// Handles the opening of the handle's connection.
     pub fn on_opened(&mut self, ctx: &mut Ctx<'_>, conn: ConnId) {
         self.zk.on_opened(ctx, conn);
     }
 
-    /// A message arrived on the handle's connection.
+    /// Handles a message on the handle's connection.
     pub fn on_message(&mut self, ctx: &mut Ctx<'_>, conn: ConnId, message: ClientMessage) {
         let mut out = Vec::new();
         self.zk.on_message(ctx, conn, message, &mut out);
         self.take(ctx, out);
     }
 
-    /// The handle's connection is gone.
+    /// Handles the loss of the handle's connection.
     pub fn on_closed(&mut self, ctx: &mut Ctx<'_>, conn: ConnId) {
         let mut out = Vec::new();
         self.zk.on_closed(ctx, conn, &mut out);
         self.take(ctx, out);
     }
 
-    /// A timer of a handle fired.
+    /// Handles a timer of a handle.
     pub fn on_zk_timer(&mut self, ctx: &mut Ctx<'_>, timer: ZkClientTimer) {
         let mut out = Vec::new();
         self.zk.on_timer(ctx, timer, &mut out);
         self.take(ctx, out);
     }
 
-    /// [`BrokerTimer::RetryRegistration`] fired.
+    /// Handles [`BrokerTimer::RetryRegistration`].
     pub fn on_retry_registration(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(registration) = self.registration.as_mut().filter(|r| r.is_pausing()) {
             let ops = registration.create();
@@ -174,12 +175,12 @@ impl KafkaZkClient {
         }
     }
 
-    /// The next thing that the owner has to act on.
+    /// Returns the next notification for the owner.
     pub fn next_notice(&mut self) -> Option<ZkNotice> {
         self.notices.pop_front()
     }
 
-    /// Acts on what the handle says, and on what follows from that.
+    /// Processes the handle's events, and any events that they cause.
     fn take(&mut self, ctx: &mut Ctx<'_>, mut events: Vec<ZkClientEvent>) {
         while !events.is_empty() {
             for event in std::mem::take(&mut events) {
@@ -207,7 +208,7 @@ impl KafkaZkClient {
         }
     }
 
-    /// Hands over as many requests as there are permits for.
+    /// Submits as many requests as there are permits.
     fn pump(&mut self, ctx: &mut Ctx<'_>, out: &mut Vec<ZkClientEvent>) {
         let permits = self.spec.config.zookeeper_max_in_flight_requests as usize;
         while let Some((batch, index, op)) = self.batches.next_op(permits) {
@@ -223,10 +224,12 @@ impl KafkaZkClient {
         }
     }
 
-    /// `Defect::HungEventThread`, KAFKA-8532: whether an answer of the dead handle is put into a queue that nobody reads any more.
+    /// Returns whether a reply of the dead handle is lost in a queue that is no longer read (`Defect::HungEventThread`,
+    /// KAFKA-8532).
     ///
-    /// The thread that delivers answers ends right after it has told of the expiry. Who asks in that instant looks whether it still runs
-    /// (`wasKilled`), and then queues the answer: it is lost if the thread ends in between, rather than before or after both.
+    /// The thread that delivers replies exits right after reporting the expiry. A caller at that instant checks whether
+    /// the thread is still running (`wasKilled`) and then enqueues the reply. The reply is lost if the thread exits
+    /// between those two steps.
     fn is_never_told(&mut self, ctx: &mut Ctx<'_>, request: ZkRequestId) -> bool {
         self.spec.defects.has(Defect::HungEventThread)
             && self.batches.is_controllers(request)
@@ -249,9 +252,10 @@ impl KafkaZkClient {
         }
     }
 
-    /// Whether requests wait for the next session instead of ending with their own, as with `zkclient` before Kafka had a
-    /// client of its own (`retryUntilConnected`): a part of three defects. `Defect::SessionCallbackBlocksSession` had it still
-    /// in that client: nobody woke who waited for a connection when the session ended (KAFKA-6879).
+    /// Returns whether requests wait for the next session instead of failing with their own. `zkclient` behaved this
+    /// way (`retryUntilConnected`) before Kafka had its own client, and three known bugs depend on it. With
+    /// `Defect::SessionCallbackBlocksSession` Kafka's client still did: threads waiting for a connection were not woken
+    /// on expiry (KAFKA-6879).
     fn requests_outlive_sessions(&self) -> bool {
         let defects = self.spec.defects;
         defects.has(Defect::SoftFailureLateIsrWrite)
@@ -364,5 +368,6 @@ impl ZkRequests for KafkaZkClient {
     }
 }
 
-/// Between looks at a node that a forgotten session of ours still owns. Ours: the real client gives up.
+/// Interval between checks of a znode that a forgotten session of this broker still owns. This retry is the model's
+/// own; Kafka's client gives up.
 const REGISTRATION_PAUSE: Span = Span::from_ms(1_000);

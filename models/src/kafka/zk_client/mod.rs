@@ -17,7 +17,7 @@ use crate::id::{SessionId, Zxid};
 use crate::world::Ctx;
 use crate::zk::protocol::{Op, OpResult, Path, WatchKind, ZkError};
 
-/// Who gets the answer.
+/// Recipient of a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ZkUser {
     /// The controller's event thread.
@@ -26,20 +26,20 @@ pub enum ZkUser {
     Broker,
 }
 
-/// Names a batch of requests.
+/// Id of a batch of requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ZkBatch(pub u64);
 
-/// One answer of a batch.
+/// The reply to one request of a batch.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ZkReply {
     /// The zxid of the write, or the server's last processed zxid for a read.
     pub zxid: Zxid,
-    /// What came of it. Never [`ZkError::ConnectionLoss`]: such requests are sent again after the reconnect.
+    /// The result. Never [`ZkError::ConnectionLoss`], since such requests are resent after reconnecting.
     pub result: Result<OpResult, ZkError>,
 }
 
-/// What comes back from ZooKeeper.
+/// A response or watch event from ZooKeeper.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ZkAnswer {
     /// Every request of the batch was answered, in the order in which they were submitted.
@@ -47,13 +47,13 @@ pub enum ZkAnswer {
     /// The session expired while the batch waited for a connection (`ZooKeeperClientExpiredException`). Requests that had
     /// been sent may have taken effect.
     SessionExpired(ZkBatch),
-    /// The registration ended: the broker epoch (czxid of the node), or why it failed for good.
+    /// The registration ended, with the broker epoch (the znode's czxid) or the reason for a permanent failure.
     Registered(ZkBatch, Result<i64, Arc<str>>),
     /// A watch fired.
     Watch(Path, WatchKind),
 }
 
-/// What the controller may ask of ZooKeeper.
+/// The ZooKeeper operations available to the controller.
 pub trait ZkRequests {
     /// Sends a batch, at most `zookeeper.max.in.flight.requests` at a time (`retryRequestsUntilConnected`). Requests lost
     /// with a connection are sent again once reconnected, however long that takes. Watches are set by the requests' flags.
@@ -62,10 +62,11 @@ pub trait ZkRequests {
     /// Registers the broker under `/brokers/ids` (`CheckedEphemeral`).
     fn register_broker(&mut self, ctx: &mut Ctx<'_>, user: ZkUser) -> ZkBatch;
 
-    /// The current session, 0 if none is established.
+    /// Returns the current session, or 0 if none is established.
     fn session(&self) -> SessionId;
 
-    /// Whether the controller's event thread is about to hear that the session ended while it waited for a connection.
+    /// Returns whether the controller's event thread is about to be woken by a session expiry while waiting for a
+    /// connection.
     fn wakes_controller(&self) -> bool {
         false
     }

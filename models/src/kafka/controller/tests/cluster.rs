@@ -1,4 +1,4 @@
-//! A cluster of controllers over one tree, without any time-outs of its own: the test says what happens, in which order.
+//! A test cluster of controllers over one ZooKeeper tree. It has no timeouts; the test decides the order of all events.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -23,7 +23,7 @@ use crate::time::{Instant, Span};
 use crate::world::{Ctx, Message, Timer};
 use crate::zk::protocol::{CreateMode, Op, Path, WatchKind};
 
-/// Connections on which brokers ask the controller.
+/// Id of the connection on which brokers send requests to the controller.
 const ASKERS: u32 = 1_000_000;
 
 pub(super) struct Cluster {
@@ -33,14 +33,14 @@ pub(super) struct Cluster {
     pub(super) reachable: BTreeSet<i32>,
     /// Sent to brokers, in order: sender, receiver, request.
     pub(super) sent: Vec<(i32, i32, Request)>,
-    /// The next LeaderAndIsr on this connection that names this partition fails for it.
+    /// Makes the next LeaderAndIsr on this connection fail for this partition.
     pub(super) failing: Option<(ConnId, TopicPartition)>,
 }
 
 pub(super) struct Node {
     pub(super) controller: KafkaController,
     pub(super) zk: Handle,
-    /// Whether its requests to ZooKeeper stay unanswered, and its watches undelivered.
+    /// Whether it is cut off from ZooKeeper: requests stay unanswered and watches undelivered.
     pub(super) cut: bool,
     pub(super) observed: Vec<Observation>,
     pub(super) metrics: BTreeMap<Metric, u64>,
@@ -55,7 +55,7 @@ pub(super) struct Node {
     disk: DiskState,
 }
 
-/// `ZkRequests` that only remembers.
+/// A `ZkRequests` implementation that only records requests.
 #[derive(Default)]
 pub(super) struct Handle {
     pub(super) session: SessionId,
@@ -162,7 +162,7 @@ impl Cluster {
         self.with(id, |controller, io| controller.startup(io, epoch));
     }
 
-    /// Calls a controller and takes its effects.
+    /// Calls a controller and applies its effects.
     pub(super) fn with(&mut self, id: i32, call: impl FnOnce(&mut KafkaController, &mut Io<'_, '_>)) {
         let node = self.nodes.get_mut(&id).expect("the broker exists");
         let mut effects = Vec::new();
@@ -227,8 +227,8 @@ impl Cluster {
         }
     }
 
-    /// Carries out the oldest batch that a broker waits for. `twice`: the first reply is lost and the requests are sent
-    /// again, as after a connection loss.
+    /// Executes a broker's oldest pending batch. With `twice`, the first reply is lost and the requests are resent, as
+    /// after a connection loss.
     pub(super) fn answer_zk(&mut self, id: i32, twice: bool) -> bool {
         let Some((batch, asked)) = self.nodes.get_mut(&id).and_then(|n| n.zk.pending.pop_front()) else { return false };
         let session = self.nodes[&id].zk.session;
@@ -252,7 +252,7 @@ impl Cluster {
         true
     }
 
-    /// One step of one broker: a watch, else an answer, else something on a connection.
+    /// Delivers one input to a broker: a watch, else a ZooKeeper response, else a connection event.
     pub(super) fn step(&mut self, id: i32) -> bool {
         let node = self.nodes.get_mut(&id).expect("the broker exists");
         if !node.cut
@@ -271,7 +271,7 @@ impl Cluster {
         true
     }
 
-    /// Runs until nothing moves.
+    /// Runs until no broker has pending input.
     pub(super) fn run(&mut self) {
         for _ in 0..100_000 {
             let ids: Vec<i32> = self.nodes.keys().copied().collect();
@@ -292,9 +292,9 @@ impl Cluster {
             if done(self) {
                 return;
             }
-            assert!(self.step(id), "it came to rest before");
+            assert!(self.step(id), "the broker became idle before the condition held");
         }
-        panic!("it never happened");
+        panic!("the condition never held");
     }
 
     /// The ensemble ends a session.
@@ -303,7 +303,7 @@ impl Cluster {
         self.deliver_watches();
     }
 
-    /// The broker learns of the expiry: what it waits for fails, the hand-over follows.
+    /// Notifies the broker of its session expiry, and fails its pending requests.
     pub(super) fn learn_expiry(&mut self, id: i32) {
         let node = self.nodes.get_mut(&id).expect("the broker exists");
         node.watches.clear();
@@ -351,14 +351,14 @@ impl Cluster {
         content.state(stat.version)
     }
 
-    /// Asks broker `controller` to change an ISR, as the leader that the state names.
+    /// Sends an AlterPartition request to broker `controller`.
     pub(super) fn alter(&mut self, controller: i32, correlation: u32, request: AlterPartitionRequest) {
         let origin = Origin { conn: ConnId(ASKERS), correlation };
         let request = Arc::new(request);
         self.with(controller, |c, io| c.on_alter_partition(io, origin, request));
     }
 
-    /// A request for `isr` that fits the state as stored.
+    /// Builds a request for `isr` that matches the stored state.
     pub(super) fn wish(&self, partition: u16, isr: &[i32]) -> AlterPartitionRequest {
         let state = self.leader_and_isr(partition);
         let broker = state.leader.expect("there is a leader");
@@ -373,7 +373,7 @@ impl Cluster {
         AlterPartitionRequest { broker, broker_epoch: self.broker_epoch(broker.0), partitions: vec![item] }
     }
 
-    /// The last answer that `controller` gave, for one partition or the whole.
+    /// Returns the last AlterPartition result of `controller`: the top-level error or the first partition's result.
     pub(super) fn last_alter_answer(&self, controller: i32) -> Result<LeaderAndIsr, ErrorCode> {
         match self.nodes[&controller].answers.last() {
             Some((_, Response::AlterPartition(r))) if r.error == ErrorCode::None => r.partitions[0].1.clone(),

@@ -1,4 +1,4 @@
-//! Elections, expiry, fences, and the two defects of the life cycle.
+//! Elections, session expiry, fencing, and the known bugs of the controller's lifecycle.
 
 use super::cluster::{Cluster, tp};
 use super::{is_claim, is_state_write};
@@ -45,7 +45,7 @@ fn the_first_broker_becomes_controller_and_creates_the_first_states() {
     for (partition, leader) in [(0, 1), (1, 2), (2, 3)] {
         assert_eq!(cluster.state(partition), (leader, 0, THREE[partition as usize].to_vec(), 0));
     }
-    // Each broker hears of the living before it hears of leaders.
+    // Each broker receives the live brokers before any leaders.
     for id in 1..=3 {
         let to: Vec<_> = cluster.sent.iter().filter(|(_, to, _)| *to == id).map(|(_, _, request)| request).collect();
         assert!(matches!(to[0], Request::UpdateMetadata(r) if r.partitions.is_empty() && r.live_brokers.len() == 3));
@@ -134,7 +134,7 @@ fn a_deposed_controller_resigns_at_its_next_fenced_write() {
     cluster.run();
     assert_eq!(cluster.active(), [1, 2]);
 
-    // The zombie learns of a topic before it learns of its deposition.
+    // The zombie sees a new topic before it learns that it was deposed.
     let zombie = cluster.nodes.get_mut(&1).unwrap();
     zombie.watches.retain(|(path, _)| &**path == znode::TOPICS);
     zombie.cut = false;
@@ -196,7 +196,7 @@ fn inert_controller_shows_the_gauge_and_does_nothing() {
 }
 
 #[test]
-fn repaired_an_inert_controller_is_replaced_by_an_elected_one() {
+fn with_the_fix_an_inert_controller_is_replaced_by_an_elected_one() {
     let mut cluster = with_orphan(Defects::NONE);
     cluster.run();
     assert_eq!((cluster.active().len(), epoch(&cluster)), (1, "6"));
@@ -206,7 +206,7 @@ fn repaired_an_inert_controller_is_replaced_by_an_elected_one() {
 }
 
 #[test]
-fn repaired_the_deletion_spares_a_controller_elected_in_between() {
+fn with_the_fix_the_deletion_spares_a_controller_elected_in_between() {
     let mut cluster = with_orphan(Defects::NONE);
     let is_delete = |op: &Op| matches!(op, Op::Delete { path, .. } if &**path == znode::CONTROLLER);
     cluster.step_until(1, |c| c.awaits(1, is_delete));
@@ -249,7 +249,7 @@ fn poisoned_request_batch_keeps_the_dead_in_the_isr() {
 }
 
 #[test]
-fn repaired_a_resignation_clears_the_batches() {
+fn with_the_fix_a_resignation_clears_the_batches() {
     let cluster = deposed_amid_removal(Defects::NONE);
     assert_eq!(cluster.state(0).2, [1]);
     let told = |(from, _, request): &(i32, i32, Request)| {
@@ -259,7 +259,7 @@ fn repaired_a_resignation_clears_the_batches() {
     assert!(cluster.sent.iter().any(told));
 }
 
-/// The only broker is elected, and `/controller` deleted while it takes over.
+/// Elects the only broker, and deletes `/controller` during its failover.
 fn deleted_amid_failover(defects: Defects) -> Cluster {
     let mut cluster = Cluster::new(1, &[&[1]], &BrokerConfig::default(), defects);
     cluster.start(1);
@@ -278,7 +278,7 @@ fn a_vacancy_made_amid_a_failover_is_missed() {
 }
 
 #[test]
-fn repaired_who_finds_a_vacancy_stands_for_election() {
+fn with_the_fix_a_broker_that_finds_no_controller_runs_for_election() {
     let cluster = deleted_amid_failover(Defects::NONE);
     assert_eq!((cluster.active(), epoch(&cluster)), (vec![1], "2"));
     assert!(saw(&cluster, 1, &Observation::ControllerReady { epoch: 2 }));

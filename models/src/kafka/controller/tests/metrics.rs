@@ -1,4 +1,4 @@
-//! What the controller tells of itself, and when.
+//! The controller's metrics, and when they change.
 
 use super::cluster::Cluster;
 use super::is_state_write;
@@ -11,7 +11,7 @@ fn values<const N: usize>(cluster: &Cluster, id: i32, metrics: [Metric; N]) -> [
 }
 
 #[test]
-fn gauges_stand_still_with_the_event_thread_and_belong_to_the_active_controller() {
+fn gauges_freeze_with_the_event_thread_and_belong_to_the_active_controller() {
     const GAUGES: [Metric; 4] = [
         Metric::ActiveControllerCount,
         Metric::GlobalPartitionCount,
@@ -24,7 +24,7 @@ fn gauges_stand_still_with_the_event_thread_and_belong_to_the_active_controller(
     assert_eq!(values(&cluster, 2, GAUGES), [0; 4]);
 
     let request = cluster.wish(0, &[3]);
-    // Broker 2 dies; its partitions have no leader, but the event that finds that out is not over.
+    // Broker 2 dies. Its partitions have no leader, but the BrokerChange event has not completed.
     cluster.kill(2);
     cluster.step_until(1, |c| c.awaits(1, is_state_write));
     let changes = values(&cluster, 1, [Metric::LeaderElectionRateAndTimeMs]);
@@ -37,5 +37,5 @@ fn gauges_stand_still_with_the_event_thread_and_belong_to_the_active_controller(
 
     cluster.expire_at_store(1);
     cluster.learn_expiry(1);
-    assert_eq!(values(&cluster, 1, GAUGES), [0; 4], "who resigns shows nothing more");
+    assert_eq!(values(&cluster, 1, GAUGES), [0; 4], "a resigned controller reports zeros");
 }

@@ -1,4 +1,4 @@
-//! Stories of controllers over a tree: who is controller, and what becomes of partitions.
+//! Controller tests over an in-memory ZooKeeper tree: controller elections and partition state changes.
 
 mod cluster;
 mod life_cycle;
@@ -11,7 +11,7 @@ use crate::zk::protocol::Op;
 use cluster::{Asked, Cluster};
 
 impl Cluster {
-    /// Whether the batch that broker `id` waits for has an operation (inside its multi, if it is one) like that.
+    /// Returns whether broker `id`'s pending batch has a matching operation, also inside a multi.
     fn awaits(&self, id: i32, wanted: impl Fn(&Op) -> bool) -> bool {
         let inner = |op: &Op| match op {
             Op::Multi(ops) => ops.iter().any(&wanted),

@@ -1,4 +1,4 @@
-//! What becomes of partitions when brokers come and go, and when leaders ask.
+//! Partition state changes caused by broker failures, broker start-ups and AlterPartition.
 
 use super::cluster::{Asked, Cluster, tp};
 use super::{is_first_state, is_state_write};
@@ -22,7 +22,7 @@ fn check_states(cluster: &Cluster, expected: &[(i32, i32, &[i32], i32)]) {
     }
 }
 
-/// A topic is created, and the connection is lost before the answers to the creation of its first states.
+/// Creates a topic and loses the connection before the responses to its initial state writes.
 fn first_states_unanswered(defects: Defects) -> Cluster {
     let mut cluster = Cluster::new(3, THREE, &BrokerConfig::default(), defects);
     cluster.start(1);
@@ -55,7 +55,7 @@ fn a_first_state_that_names_a_dead_leader_gets_another_one() {
     };
     let session = cluster.nodes[&1].zk.session;
     ops.iter().for_each(|op| drop(cluster.store.apply(1, session, op)));
-    // The controller hears of no answer at all, and tries again when a broker dies.
+    // The controller gets no response, and retries when a broker dies.
     cluster.with(1, |c, io| c.on_zk_answer(io, ZkAnswer::SessionExpired(batch)));
     cluster.run();
     cluster.kill(2);
@@ -64,7 +64,7 @@ fn a_first_state_that_names_a_dead_leader_gets_another_one() {
 }
 
 #[test]
-fn initial_state_reply_lost_leaves_partitions_that_nobody_serves() {
+fn initial_state_reply_lost_leaves_partitions_unserved() {
     let mut cluster = first_states_unanswered(Defects::NONE.with(Defect::InitialStateReplyLost));
     cluster.run();
     assert!(!cluster.sent.iter().any(|(_, _, request)| matches!(request, Request::LeaderAndIsr(_))));
@@ -119,7 +119,7 @@ fn a_write_that_was_overtaken_is_repeated_unless_a_newer_controller_wrote() {
 }
 
 #[test]
-fn a_broker_that_bounced_unseen_is_told_everything_under_its_new_epoch() {
+fn a_broker_that_bounced_unseen_gets_all_state_under_its_new_epoch() {
     let mut cluster = settled(THREE);
     cluster.nodes.get_mut(&1).unwrap().cut = true;
     cluster.expire_at_store(3);
@@ -182,7 +182,7 @@ fn leadership_returns_to_the_preferred_replica_above_the_threshold() {
 }
 
 #[test]
-fn alter_partition_is_judged_in_the_documented_order() {
+fn alter_partition_is_validated_in_the_documented_order() {
     type Change = fn(&mut AlterPartitionRequest);
     let table: [(&str, Change, Result<i32, ErrorCode>); 11] = [
         ("accepted", |_| {}, Ok(1)),
@@ -254,7 +254,7 @@ fn an_unreachable_broker_gets_its_backlog_in_order_and_as_it_was_written() {
     };
     assert_eq!(isrs(&cluster), [21], "one request at a time");
     assert_eq!(cluster.nodes[&1].controller.channels.queued(BrokerId(3)).count(), 3);
-    assert_eq!(cluster.sent.iter().filter(|(_, to, _)| *to == 2).count(), 3, "nobody else waits");
+    assert_eq!(cluster.sent.iter().filter(|(_, to, _)| *to == 2).count(), 3, "other brokers are not delayed");
 
     // The request times out, the connection is made anew, and the same request goes out again.
     cluster.fire_channel_timers(1, Span::from_ms(30_001));

@@ -1,4 +1,4 @@
-//! Brokers that are about to stop, and brokers that lose a log directory.
+//! Controlled shutdown and failed log directories.
 
 use super::cluster::{Cluster, tp};
 use crate::defect::Defects;
@@ -15,7 +15,7 @@ fn settled() -> Cluster {
     Cluster::settled(3, FOUR, &BrokerConfig::default(), Defects::NONE)
 }
 
-/// Asks broker `controller` to relieve `broker`, and lets everything settle.
+/// Sends `broker`'s ControlledShutdown request to broker `controller`, and runs until idle.
 fn shut_down(cluster: &mut Cluster, controller: i32, broker: i32, broker_epoch: i64) -> Result<u32, ErrorCode> {
     let origin = Origin { conn: ConnId(1_000_000), correlation: 7 };
     cluster.with(controller, |c, io| {
@@ -48,13 +48,13 @@ fn a_stopping_broker_hands_over_what_it_leads_and_leaves_what_it_follows() {
     });
     assert_eq!(told, Some(vec![BrokerId(1), BrokerId(2), BrokerId(3)]), "it is registered still");
 
-    // Its fetches go on, but nobody gets it into an ISR again.
+    // It keeps fetching, but cannot rejoin an ISR.
     let request = cluster.wish(1, &[3, 1, 2]);
     cluster.alter(1, 8, request);
     cluster.run();
     assert_eq!(cluster.last_alter_answer(1), Err(ErrorCode::IneligibleReplica));
 
-    // That it goes costs replicated partitions nothing more.
+    // Its exit causes no further changes to replicated partitions.
     cluster.kill(2);
     cluster.run();
     assert_eq!(states(&cluster)[..3], after[..3]);
@@ -62,7 +62,7 @@ fn a_stopping_broker_hands_over_what_it_leads_and_leaves_what_it_follows() {
 }
 
 #[test]
-fn a_partition_that_nobody_else_can_lead_is_counted() {
+fn a_partition_without_another_eligible_leader_is_counted() {
     let mut cluster = settled();
     for broker in [1, 3] {
         let epoch = cluster.broker_epoch(broker);
@@ -78,7 +78,11 @@ fn a_controlled_shutdown_is_refused_where_it_must_be() {
     let mut cluster = settled();
     let epoch = cluster.broker_epoch(2);
     assert_eq!(shut_down(&mut cluster, 3, 2, epoch), Err(ErrorCode::StaleControllerEpoch), "not the controller");
-    assert_eq!(shut_down(&mut cluster, 1, 2, epoch - 1), Err(ErrorCode::StaleBrokerEpoch), "of an earlier life");
+    assert_eq!(
+        shut_down(&mut cluster, 1, 2, epoch - 1),
+        Err(ErrorCode::StaleBrokerEpoch),
+        "from an earlier incarnation"
+    );
     assert_eq!(shut_down(&mut cluster, 1, 9, epoch), Err(ErrorCode::UnknownServerError), "no such broker");
     assert_eq!(cluster.state(1).0, 2, "nothing has moved");
 }

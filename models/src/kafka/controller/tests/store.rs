@@ -1,4 +1,4 @@
-//! A tree with versions, sessions and one-shot watches, as far as the controller can tell.
+//! A minimal ZooKeeper tree for controller tests, with versions, sessions and one-shot watches.
 
 use std::collections::{BTreeMap, BTreeSet};
 
