@@ -1,9 +1,9 @@
-//! How sure a share is that was counted in a few trials.
+//! Confidence intervals for a proportion.
 
 /// The quantile of the normal distribution for 95 %, two-sided.
 const Z: f64 = 1.959_964;
 
-/// Wilson's 95 % interval of a probability of which `hits` of `trials` were seen. No trial tells nothing.
+/// Returns the Wilson 95 % interval for `hits` out of `trials`; (0, 1) without trials.
 pub fn wilson(hits: u64, trials: u64) -> (f64, f64) {
     if trials == 0 {
         return (0.0, 1.0);

@@ -1,16 +1,16 @@
 //! Faultline: a deterministic network-partition simulator for Kafka.
 //!
-//! To test your own cluster, take this crate as `faultline` and begin with [`check()`]. `docs/library.md` tells more.
+//! To test your own cluster, depend on this crate as `faultline` and start with [`check()`]. See `docs/library.md`.
 //!
 //! ```toml
 //! [dev-dependencies]
 //! faultline = { package = "sim", git = "..." }
 //! ```
 //!
-//! To read the source, begin with [`kernel`]: events in total order, processes, effects. Then [`net`], what happens to a message on
-//! its way; [`run`], one run from the first event to the verdict; and `cli`, which is there with the feature of that name.
+//! To read the source, start with [`kernel`] (event ordering, processes and effects), then [`net`] (the network model),
+//! [`run`] (one run, from the first event to the verdict) and `cli` (behind the feature of that name).
 //!
-//! Absent by design: protocol logic. What a broker or a ZooKeeper server does stands in `models`.
+//! This crate contains no protocol logic. Brokers and ZooKeeper servers are implemented in `models`.
 
 pub mod audit;
 pub mod check;
@@ -48,10 +48,10 @@ pub use replay::verdict::{judge, recovery};
 pub use scenarios::build::{self, at, cut, fault, kill, lasting, pause, power_loss};
 pub use scenarios::{Scenario, Seeds};
 
-/// The version of this build with the commit that it was made from, such as `0.1.0 (35fe9e5)`.
+/// The version and commit of this build, such as `0.1.0 (35fe9e5)`.
 pub const VERSION: &str = env!("FAULTLINE_VERSION");
 
-/// What replay files call this build: another one may run a seed differently.
+/// Returns the build name stored in replay files. Another build may run a seed differently.
 pub fn build_identity() -> String {
     format!("faultline {VERSION}")
 }

@@ -1,6 +1,6 @@
 //! The `sim` command.
 
-/// A run makes and drops some messages at every event, all on one thread.
+/// A run allocates and frees a few messages at every event, all on one thread.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

@@ -1,4 +1,4 @@
-//! One cluster of a run: how its people speak of the world, who fills its roles, and who judges it.
+//! The clusters of a run, each with its view of the scenario, its current role holders and its checker.
 
 use std::sync::Arc;
 
@@ -18,35 +18,35 @@ use scenarios::schedule::Schedule;
 /// A cluster of a run.
 #[derive(Clone, Debug)]
 pub(crate) struct Member {
-    /// The scenario, seen from it.
+    /// The scenario as seen from this cluster.
     pub(crate) scenario: Arc<Scenario>,
-    /// The deployment, seen from it.
+    /// The deployment as seen from this cluster.
     pub(crate) deployment: Arc<Deployment>,
     pub(crate) roles: Roles,
     pub(crate) jury: Jury,
 }
 
-/// The clusters of a run, by [`ClusterId`], at least one; and the mirrors between them.
+/// The clusters of a run (at least one), indexed by [`ClusterId`], and the mirrors between them.
 #[derive(Clone, Debug)]
 pub(crate) struct Members {
     clusters: Apart<Member>,
     mirrors: Vec<MirrorJury>,
-    /// Whether the juries of the clusters are shown anything.
+    /// Whether the clusters' checkers receive observations.
     are_judged: bool,
 }
 
-/// What became of everybody.
+/// The results of all clusters and mirrors.
 #[derive(Clone, Debug)]
 pub(crate) struct Verdicts {
-    /// All together.
+    /// The combined result.
     pub(crate) whole: Judgement,
-    /// Each cluster that has a name.
+    /// The result of each named cluster.
     pub(crate) clusters: Vec<(String, Judgement)>,
     pub(crate) mirrors: Vec<MirrorVerdict>,
 }
 
 impl Members {
-    /// Before the first event of a run whose warm-up ends at `start`.
+    /// Creates the clusters of a run whose warm-up ends at `start`.
     pub(crate) fn new(scenario: &Arc<Scenario>, deployment: &Arc<Deployment>, start: Instant) -> Self {
         let member = |cluster: ClusterId| {
             let (scenario, deployment) = match cluster == scenario.cluster_id {
@@ -64,7 +64,7 @@ impl Members {
         self.clusters.all()
     }
 
-    /// A cluster; the first if there is none of that number.
+    /// Returns a cluster, or the first if there is none with that id.
     pub(crate) fn of(&self, cluster: ClusterId) -> &Member {
         self.clusters.of(cluster)
     }
@@ -75,12 +75,12 @@ impl Members {
         self.mirrors.iter_mut().for_each(|mirror| mirror.set_schedule(schedule));
     }
 
-    /// Lets nobody judge the clusters: whoever asks for seconds and records only need not wait for laws.
+    /// Disables invariant checking, for callers that need only times and record counts.
     pub(crate) fn without_laws(&mut self) {
         self.are_judged = false;
     }
 
-    /// Shows an observation to whom it concerns.
+    /// Passes an observation to the clusters and mirrors that it concerns.
     pub(crate) fn observe(&mut self, seen: &Observed) {
         let are_judged = self.are_judged;
         self.clusters.show(seen, |member, seen| member.observe(seen, are_judged));
@@ -88,25 +88,25 @@ impl Members {
     }
 }
 
-/// The juries of all clusters.
+/// Methods that forward to the checkers of all clusters.
 impl Members {
-    /// The warm-up is over.
+    /// Marks the end of the warm-up.
     pub(crate) fn faults_begin(&mut self, now: Instant) {
         self.clusters.all_mut().iter_mut().for_each(|member| member.jury.faults_begin(now));
     }
 
-    /// All faults are off.
+    /// Marks the end of all faults.
     pub(crate) fn quiet_begins(&mut self, now: Instant) {
         self.clusters.all_mut().iter_mut().for_each(|member| member.jury.quiet_begins(now));
         self.mirrors.iter_mut().for_each(|mirror| mirror.quiet_begins(now));
     }
 
-    /// Somebody puts clusters in order by hand.
+    /// Marks a manual intervention by an operator.
     pub(crate) fn intervene(&mut self, now: Instant) {
         self.clusters.all_mut().iter_mut().for_each(|member| member.jury.intervene(now));
     }
 
-    /// To be called about once a second while faults may be in force.
+    /// Samples recovery. Call about once a second while faults may be active.
     pub(crate) fn look_for_recovery(&mut self, now: Instant) {
         if !self.are_judged {
             return;
@@ -114,51 +114,52 @@ impl Members {
         self.clusters.all_mut().iter_mut().for_each(|member| member.jury.look_for_recovery(now));
     }
 
-    /// To be called about once a second once the warm-up is over.
+    /// Samples mirror lag. Call about once a second after the warm-up.
     pub(crate) fn look_at_mirrors(&mut self, now: Instant) {
         self.mirrors.iter_mut().for_each(|mirror| mirror.look(now));
     }
 
-    /// Whether all that was acknowledged is wherever it is copied to.
+    /// Returns whether every acknowledged record has reached all of its mirror targets.
     pub(crate) fn have_mirrored_all(&self) -> bool {
         self.mirrors.iter().all(MirrorJury::has_everything)
     }
 
-    /// The same for what is copied into one cluster.
+    /// Like [`Self::have_mirrored_all`], for the mirrors into one cluster.
     pub(crate) fn have_mirrored_all_into(&self, cluster: ClusterId) -> bool {
         self.mirrors.iter().filter(|mirror| mirror.target() == cluster).all(MirrorJury::has_everything)
     }
 
-    /// The producers send no more.
+    /// Marks the time at which producers stop sending.
     pub(crate) fn producers_stop(&mut self, now: Instant) {
         self.clusters.all_mut().iter_mut().for_each(|member| member.jury.producers_stop(now));
     }
 
-    /// Whether in every cluster all liveness laws have held for long enough, or their deadline has passed, and mirrors have caught up.
+    /// Returns whether mirrors have caught up and, in every cluster, all liveness invariants have held long enough or
+    /// passed their deadline.
     pub(crate) fn is_settled(&mut self, now: Instant) -> bool {
-        // Each has to look, whatever the others say.
+        // Do not short-circuit: every checker must be polled.
         let settled =
             self.clusters.all_mut().iter_mut().filter_map(|member| member.jury.is_settled(now).then_some(())).count();
         settled == self.clusters.all().len() && self.mirrors.iter().all(|mirror| mirror.is_settled(now))
     }
 
-    /// Whether a liveness law has begun to wait for something after `since`.
+    /// Returns whether a liveness invariant started waiting after `since`.
     pub(crate) fn waits_since(&mut self, since: Instant, now: Instant) -> bool {
         let members = self.clusters.all_mut().iter_mut();
         members.flat_map(|member| member.jury.waits(now)).any(|wait| wait.since > since)
     }
 
-    /// Whether a law is broken already.
+    /// Returns whether an invariant has already been violated.
     pub(crate) fn is_broken(&self) -> bool {
         self.clusters.all().iter().any(|member| member.jury.is_broken())
             || self.mirrors.iter().any(MirrorJury::is_broken)
     }
 
-    /// What it all came to.
+    /// Returns the final results.
     pub(crate) fn finish(self, now: Instant, ended_early: bool) -> Verdicts {
         let judge = |member: Member| (member.scenario.cluster_name.clone(), member.jury.finish(now, ended_early));
         let mut clusters: Vec<_> = self.clusters.into_all().into_iter().map(judge).collect();
-        // One that has a name is one of several, of which the others may have been taken out.
+        // A named cluster is one of several, although the others may have been removed.
         if clusters[0].0.is_empty() {
             return Verdicts { whole: clusters.remove(0).1, clusters: Vec::new(), mirrors: Vec::new() };
         }
@@ -168,7 +169,7 @@ impl Members {
 }
 
 impl Member {
-    /// The process that a selector means now; `None` if nobody fills the role.
+    /// Returns the process that a selector refers to now; `None` if no process holds the role.
     pub(crate) fn resolve(&self, selector: ProcessSelector) -> Option<ProcessId> {
         self.roles.resolve(selector, &self.deployment)
     }

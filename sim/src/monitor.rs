@@ -1,8 +1,8 @@
-//! What a monitor on each site sees of the brokers: scrapes, computed from the rules in force, without traffic.
+//! Simulates each site's metrics scraper. Scrapes are computed from the active network rules and cause no traffic.
 //!
-//! Each broker has its own moment within the interval, drawn once, as Prometheus spreads its targets. A scrape that finds no
-//! way, or nobody at work, is tried again as the kernel repeats a SYN, until its timeout; then the broker's series ends (the
-//! staleness marker) until a scrape succeeds again. In between a series keeps its last value.
+//! Each broker has its own random offset within the scrape interval, as Prometheus spreads its targets. If the broker
+//! is unreachable or not running, the scrape is retried like a SYN until its timeout. The broker's series then ends
+//! (the staleness marker) until a scrape succeeds. Between scrapes a series keeps its last value.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -17,26 +17,26 @@ use scenarios::deployment::Deployment;
 
 use crate::kernel::Simulation;
 
-/// All monitors.
+/// The scrapers of all sites.
 #[derive(Clone, Debug)]
 pub(crate) struct Monitors {
     interval: Span,
     timeout: Span,
-    /// Until the first repetition of an attempt; every further one takes twice as long.
+    /// Delay of the first retry; it doubles with each further one.
     retry: Span,
     monitors: Vec<Monitor>,
     targets: Vec<Target>,
-    /// When which target is to be looked at.
+    /// Time of the next attempt, and the index of its target.
     steps: BTreeSet<(Instant, usize)>,
 }
 
 #[derive(Clone, Debug)]
 struct Monitor {
-    /// Where what it sees is observed: at the first process of its cluster.
+    /// The process that its observations are attributed to: the first of its cluster.
     at: ProcessId,
     site: Arc<str>,
     host: HostId,
-    /// The sum that it shows and how many brokers are in it, as last reported.
+    /// The last reported sum, and the number of brokers in it.
     shown: Option<(u32, u32)>,
 }
 
@@ -58,7 +58,7 @@ struct Scrape {
 }
 
 impl Monitors {
-    /// The monitors of a scenario before their first scrape.
+    /// Creates the scrapers of a scenario.
     pub(crate) fn new(scenario: &Scenario, deployment: &Deployment, seed: u64) -> Self {
         let at = deployment.own().next().map_or(ProcessId(0), |process| process.id);
         let monitors: Vec<_> = scenario
@@ -89,12 +89,12 @@ impl Monitors {
         all
     }
 
-    /// When a scrape next begins, is repeated or times out.
+    /// Returns the next time at which a scrape begins, is retried or times out.
     pub(crate) fn next(&self) -> Option<Instant> {
         self.steps.first().map(|(at, _)| *at)
     }
 
-    /// Does what is due by now.
+    /// Executes the attempts that are due.
     pub(crate) fn act(&mut self, sim: &mut Simulation<Node>) {
         while let Some(&(at, index)) = self.steps.first()
             && at <= sim.now()
@@ -106,7 +106,7 @@ impl Monitors {
         }
     }
 
-    /// One attempt. Returns when the target is to be looked at again.
+    /// Makes one attempt and returns the time of the next.
     fn look(&mut self, index: usize, at: Instant, sim: &Simulation<Node>) -> Instant {
         let target = &mut self.targets[index];
         let host = self.monitors[target.monitor].host;
@@ -131,8 +131,8 @@ impl Monitors {
     }
 }
 
-/// ActiveControllerCount of a broker, if it can answer a scrape from `monitor` now: there is a way there and back, and the
-/// process runs and does not stand still.
+/// Returns a broker's ActiveControllerCount if it can answer a scrape from `monitor`: the network is open in both
+/// directions, and the process is up and not paused.
 fn ask(sim: &Simulation<Node>, monitor: HostId, broker: ProcessId) -> Option<bool> {
     let host = sim.host_of(broker);
     let can_answer = sim.is_host_up(monitor) && sim.is_up(broker) && !sim.is_paused(broker);

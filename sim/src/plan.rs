@@ -1,4 +1,4 @@
-//! A run in which everything is decided, and the record that it leaves.
+//! A fully specified run, and its recording.
 
 use std::sync::Arc;
 
@@ -8,31 +8,31 @@ use scenarios::{Scenario, Seeds};
 
 use crate::run::{Finished, Run};
 
-/// A run in which everything is decided.
+/// A fully specified run: scenario, seeds and fault schedule.
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// What is there.
+    /// The scenario.
     pub scenario: Arc<Scenario>,
     /// The seeds.
     pub seeds: Seeds,
-    /// What happens.
+    /// The fault schedule.
     pub schedule: Schedule,
 }
 
 impl Plan {
-    /// The plan of a scenario and its seeds.
+    /// Creates a plan with the schedule generated from `seeds`.
     pub fn new(scenario: impl Into<Arc<Scenario>>, seeds: Seeds) -> Self {
         let scenario = scenario.into();
         let schedule = Schedule::draw(&scenario, seeds.faults);
         Self { scenario, seeds, schedule }
     }
 
-    /// The run before its first event.
+    /// Returns the run before its first event.
     pub fn begin(&self) -> Run {
         Run::new(Arc::clone(&self.scenario), self.seeds, &self.schedule)
     }
 
-    /// What a replay file keeps of the run.
+    /// Returns the recording of a finished run, for a replay file.
     pub fn record(&self, finished: &Finished, checkpoints: Vec<Checkpoint>) -> Record {
         let until = finished.recorded.ended;
         Record {

@@ -1,8 +1,8 @@
-//! One run: warm-up, fault phase, quiet phase, and a last read of everything that was written.
+//! One run: warm-up, fault phase, recovery phase, and a final read of everything that was written.
 //!
-//! The fault phase lets nothing heal but by itself. Then all faults are off and every liveness law has to hold for a while,
-//! by a deadline that follows from the settings. At the end producers stop and consumers catch up, so that what was
-//! acknowledged can be compared with what can be read. Clients of ZooKeeper stop writing then too.
+//! During the fault phase, no operator intervenes. In the recovery phase all faults are off, and every liveness
+//! invariant must hold for a while, by a deadline derived from the settings. Finally producers stop and consumers catch
+//! up, so that acknowledged records can be compared with readable ones. ZooKeeper clients stop writing then too.
 //!
 //! Permanent faults stay active to the end. Recovery and the final read then concern the surviving processes only.
 
@@ -27,18 +27,18 @@ use crate::monitor::Monitors;
 use replay::verdict::judge::Judgement;
 use replay::verdict::mirrors::MirrorVerdict;
 
-/// Checkpoints, and looks at the liveness laws, come this often.
+/// Interval between checkpoints, and between checks of the liveness invariants.
 const BEAT: Span = Span::from_secs(1);
-/// How long the last read may take in a healthy cluster: a batch's retry back-off and a fetch's long poll, many times over.
+/// Time limit of the final read: many times a batch's retry back-off plus a fetch's long poll.
 const LAST_READ: Span = Span::from_secs(20);
 
-/// What [`Run::weight`] allows for a replica with all that brokers, clients and laws know of it: a clone of
-/// `stretch-cluster` with its 100 partitions holds 0.8 MiB after 200 s, and this gives 1 MiB.
+/// Bytes per replica in [`Run::weight`], across brokers, clients and checkers. A clone of `stretch-cluster` with its
+/// 100 partitions holds 0.8 MiB after 200 s; this estimate gives 1 MiB.
 const REPLICA_BYTES: u64 = 2_048;
-/// And for a process with its connections.
+/// Bytes per process with its connections in [`Run::weight`].
 const PROCESS_BYTES: u64 = 16_384;
 
-/// A run in progress: a value. A clone goes on as the original does; [`Run::fork`] and [`Run::branch`] go on differently.
+/// A run in progress. A clone continues exactly like the original; [`Run::fork`] and [`Run::branch`] diverge from it.
 #[derive(Clone, Debug)]
 pub struct Run {
     scenario: Arc<Scenario>,
@@ -48,60 +48,60 @@ pub struct Run {
     monitors: Vec<Monitors>,
     clusters: Members,
     start_up_seed: u64,
-    /// The streams begin anew from this seed when the start-up is over.
+    /// Seed with which the RNG streams are reseeded at the end of the warm-up.
     rekey: Option<u64>,
     phase: Phase,
-    /// When the phase is over, or whether it is will be looked at.
+    /// Time at which the phase ends, or at which its end is next checked.
     look: Instant,
-    /// When the next checkpoint is due.
+    /// Time of the next checkpoint.
     beat: Instant,
-    /// Everything that was due by now has happened; not so between two events of the same instant.
+    /// Whether every event due by now has run. False between two events of the same instant.
     is_complete: bool,
     faults_end: Instant,
     beyond_violations: bool,
-    /// How it would have ended, had it not gone on past its first broken law.
+    /// The outcome at the first violation, if the run continued past it.
     first_end: Option<Outcome>,
 }
 
-/// Where a run is.
+/// The phase of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {
-    /// The warm-up: the schedule does nothing yet.
+    /// The warm-up, before any fault.
     StartUp,
-    /// The schedule acts, and nothing heals but by itself.
+    /// The fault phase, in which no operator intervenes.
     Faults,
-    /// All faults are off.
+    /// The recovery phase, in which all temporary faults are off.
     Quiet,
-    /// Producers have stopped, consumers catch up.
+    /// The final read: producers have stopped, and consumers catch up.
     LastRead {
-        /// When the run ends in any case.
+        /// Latest end of the run.
         deadline: Instant,
     },
     /// The run is over.
     Over {
-        /// A law was broken, or whoever looked on had seen enough; so nothing can be said of what would have come.
+        /// Whether it stopped at a violation or at the caller's request, so that later behaviour is unknown.
         early: bool,
     },
 }
 
-/// What came of a run.
+/// Result of a run.
 #[derive(Clone, Debug)]
 pub struct Finished {
-    /// The end, and what was broken first.
+    /// The end of the run, and its first violation.
     pub outcome: Outcome,
-    /// For the replay file: the end, or where the run would have ended, had it not been asked to go on past broken laws.
+    /// The outcome for the replay file: where the run would have ended without continuing past violations.
     pub recorded: Outcome,
-    /// What the laws and the expectations say.
+    /// Results of the invariants and expectations.
     pub judgement: Judgement,
-    /// The same for each cluster by itself, with its name, where there are several.
+    /// The same for each cluster, with its name, if there are several.
     pub clusters: Vec<(String, Judgement)>,
-    /// What became of the mirrors between them.
+    /// Results of the mirrors between clusters.
     pub mirrors: Vec<MirrorVerdict>,
-    /// When the warm-up ended.
+    /// End of the warm-up.
     pub start: Instant,
-    /// When the quiet phase began.
+    /// Start of the recovery phase.
     pub quiet_since: Instant,
-    /// Inputs that processes were given.
+    /// Number of inputs delivered to processes.
     pub delivered: u64,
 }
 
@@ -111,7 +111,7 @@ fn outcome(end: Checkpoint, judgement: &Judgement) -> Outcome {
     Outcome { ended, events, fingerprint, violation }
 }
 
-/// Feeds the jury and whoever else watches.
+/// Passes observations to the checkers and to the caller's observer.
 struct Watching<'a, W> {
     clusters: &'a mut Members,
     watcher: &'a mut W,
@@ -125,7 +125,7 @@ impl<W: Observer> Observer for Watching<'_, W> {
 }
 
 impl Run {
-    /// A run before its first event.
+    /// Creates a run before its first event.
     pub fn new(scenario: impl Into<Arc<Scenario>>, seeds: impl Into<Seeds>, schedule: &Schedule) -> Self {
         let (scenario, seeds) = (scenario.into(), seeds.into());
         let deployment = Arc::new(scenario.deployment());
@@ -157,22 +157,22 @@ impl Run {
         }
     }
 
-    /// A run without a schedule at the end of its start-up, to be forked.
+    /// Returns a run without faults at the end of its warm-up, ready to be forked.
     pub fn start_up(scenario: impl Into<Arc<Scenario>>, seed: u64) -> Self {
         let mut run = Self::new(scenario, seed, &Schedule::default());
         run.advance_to(run.start(), &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
         run
     }
 
-    /// The run with another schedule and from the end of its start-up on other streams: event by event the run that has
-    /// `faults_seed` as [`Seeds::faults`] and the same [`Seeds::start_up`] from its beginning.
+    /// Clones the run with another schedule, and with RNG streams that are reseeded at the end of the warm-up. The
+    /// result is identical to a fresh run with `faults_seed` as [`Seeds::faults`] and the same [`Seeds::start_up`].
     ///
     /// # Panics
-    /// If the start-up is over.
+    /// If the warm-up is over.
     #[must_use]
     pub fn fork(&self, faults_seed: u64, schedule: &Schedule) -> Self {
         let seeds = Seeds { start_up: self.start_up_seed, faults: faults_seed };
-        assert_eq!(self.phase, Phase::StartUp, "a schedule can be exchanged only before it begins");
+        assert_eq!(self.phase, Phase::StartUp, "a run can be forked only during its warm-up");
         let injector = Injector::new(schedule, self.start());
         let faults_end = injector.end().max(self.start() + self.scenario.phases.faults);
         let mut fork = Self { injector, faults_end, rekey: seeds.rekeyed(), ..self.clone() };
@@ -180,7 +180,7 @@ impl Run {
         fork
     }
 
-    /// The run as it goes on by other chance: the same state and the same schedule, but every stream begins anew from `seed`.
+    /// Clones the run and reseeds its RNG streams from `seed`. State and schedule stay the same.
     #[must_use]
     pub fn branch(&self, seed: u64) -> Self {
         let mut branch = self.clone();
@@ -189,14 +189,14 @@ impl Run {
         branch
     }
 
-    /// Goes on after a broken safety law, where the consequences are the question.
+    /// Makes the run continue after a safety violation, to observe its consequences.
     #[must_use]
     pub fn beyond_violations(mut self) -> Self {
         self.beyond_violations = true;
         self
     }
 
-    /// Looks at no law of a cluster, which takes a tenth of the time. Its end says nothing about them.
+    /// Disables the clusters' invariant checks, which take a tenth of the run time. The result says nothing about them.
     #[must_use]
     pub(crate) fn without_laws(mut self) -> Self {
         self.clusters.without_laws();
@@ -204,14 +204,14 @@ impl Run {
         self
     }
 
-    /// A run without a schedule as it goes on with this one.
+    /// Clones a run that has no faults and gives it `schedule`.
     ///
     /// # Panics
-    /// If the schedule should have done something already.
+    /// If a fault of the schedule starts in the past.
     #[must_use]
     pub(crate) fn with_schedule(&self, schedule: &Schedule) -> Self {
         let injector = Injector::new(schedule, self.start());
-        assert!(injector.next().is_none_or(|next| next >= self.now()), "a schedule acts in the future only");
+        assert!(injector.next().is_none_or(|next| next >= self.now()), "the schedule must not start in the past");
         let faults_end = injector.end().max(self.start() + self.scenario.phases.faults);
         let look = if self.phase == Phase::Faults { faults_end } else { self.look };
         let mut run = Self { injector, faults_end, look, ..self.clone() };
@@ -219,32 +219,32 @@ impl Run {
         run
     }
 
-    /// What is run.
+    /// Returns the scenario.
     pub fn scenario(&self) -> &Arc<Scenario> {
         &self.scenario
     }
 
-    /// The names and ids of its processes.
+    /// Returns the names and ids of the processes.
     pub fn deployment(&self) -> &Arc<Deployment> {
         &self.deployment
     }
 
-    /// The moment up to which everything has happened.
+    /// Returns the current virtual time.
     pub fn now(&self) -> Instant {
         self.sim.now()
     }
 
-    /// The end of the warm-up.
+    /// Returns the end of the warm-up.
     pub fn start(&self) -> Instant {
         Instant::ZERO + self.scenario.phases.warm_up
     }
 
-    /// When the faults are over and the quiet phase begins.
+    /// Returns the end of the fault phase, at which the recovery phase begins.
     pub fn faults_end(&self) -> Instant {
         self.faults_end
     }
 
-    /// Roughly how many bytes a clone of it holds that it does not share with a clone a second of virtual time apart; never 0.
+    /// Estimates the bytes that a clone does not share with one taken a virtual second apart. Never 0.
     pub fn weight(&self) -> u64 {
         let replicas = self.clusters.all().iter().map(|cluster| {
             let workload = &cluster.scenario.workload;
@@ -254,38 +254,38 @@ impl Run {
         REPLICA_BYTES * replicas.sum::<u64>() + PROCESS_BYTES * self.deployment.processes.len() as u64
     }
 
-    /// Where it is.
+    /// Returns the current phase.
     pub fn phase(&self) -> Phase {
         self.phase
     }
 
-    /// Whether it has ended.
+    /// Returns whether the run has ended.
     pub fn is_over(&self) -> bool {
         matches!(self.phase, Phase::Over { .. })
     }
 
-    /// Whether a law is broken already.
+    /// Returns whether an invariant has already been violated.
     pub fn is_broken(&self) -> bool {
         self.clusters.is_broken()
     }
 
-    /// The deployment as it stands.
+    /// Returns the underlying simulation.
     pub fn simulation(&self) -> &Simulation<Node> {
         &self.sim
     }
 
-    /// The deployment as it stands, to be traced.
+    /// Returns the underlying simulation mutably, for tracing.
     pub fn simulation_mut(&mut self) -> &mut Simulation<Node> {
         &mut self.sim
     }
 
-    /// The fingerprint so far.
+    /// Returns a checkpoint with the fingerprint so far.
     pub fn checkpoint(&self) -> Checkpoint {
         Checkpoint { at: self.sim.now(), events: self.sim.events().queued, fingerprint: self.sim.fingerprint() }
     }
 
-    /// Runs to the end, or until `on_checkpoint` breaks off. Unless asked to go on, the first broken safety law ends the run:
-    /// what follows would only be consequences.
+    /// Runs to the end, or until `on_checkpoint` breaks. By default the first safety violation ends the run, since
+    /// later ones would only be its consequences.
     pub fn finish(
         mut self,
         watcher: &mut impl Observer,
@@ -308,8 +308,8 @@ impl Run {
         }
     }
 
-    /// Runs all that happens up to `until`, that moment included, or less if the run ends before. Where a phase ends at that
-    /// moment, the next one has not begun.
+    /// Runs all events up to and including `until`, or until the run ends. If a phase ends at `until`, the next one is
+    /// not entered yet.
     pub fn advance_to(
         &mut self,
         until: Instant,
@@ -325,8 +325,10 @@ impl Run {
         }
     }
 
-    /// Runs the next event, or what the run itself has to do before it: a step of the schedule, a scrape, a checkpoint, the
-    /// beginning of a phase. Returns false if nothing more is due at `limit`, and then stands there, or if the run is over.
+    /// Runs the next event, or the run's own action that precedes it: a fault step, a scrape, a checkpoint or a phase
+    /// change.
+    ///
+    /// Returns false if the run is over, or if nothing more is due by `limit`, in which case time advances to `limit`.
     pub fn step_until(
         &mut self,
         limit: Instant,
@@ -356,14 +358,14 @@ impl Run {
         self.is_complete = true;
     }
 
-    /// When the run itself has something to do next.
+    /// Returns the time of the run's own next action.
     fn due(&self) -> Instant {
         let fault = if self.phase == Phase::StartUp { None } else { self.injector.next() };
         let scrapes = self.monitors.iter().map(Monitors::next);
         [Some(self.look), fault].into_iter().chain(scrapes).flatten().fold(self.beat, Instant::min)
     }
 
-    /// Does what is due now.
+    /// Executes the actions that are due now.
     fn act(&mut self, watcher: &mut impl Observer, on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>) {
         self.inject();
         self.monitors.iter_mut().for_each(|monitors| monitors.act(&mut self.sim));
@@ -398,14 +400,14 @@ impl Run {
         }
     }
 
-    /// Goes on to the phase that begins now. Returns false if the run is over.
+    /// Enters the phase that begins now. Returns false if the run is over.
     fn enter_phase(&mut self, watcher: &mut impl Observer) -> bool {
         while !self.is_over() && self.now() >= self.look {
             match self.phase {
                 Phase::StartUp => self.begin_faults(),
                 Phase::Faults => self.begin_quiet(),
                 Phase::Quiet if self.clusters.is_settled(self.now()) => self.begin_last_read(watcher),
-                // What has changed a moment ago is still on its way to everybody.
+                // Wait for recent changes to reach every process.
                 Phase::LastRead { deadline }
                     if self.now() >= deadline
                         || self.has_read_all() && !self.clusters.waits_since(deadline - LAST_READ, self.now()) =>
@@ -436,7 +438,7 @@ impl Run {
         (self.phase, self.look) = (Phase::Quiet, now + BEAT);
     }
 
-    /// What the scenario's operator does when the faults are over.
+    /// Executes the scenario's `rollback` steps at the end of the fault phase.
     fn roll_back(&mut self) {
         if !self.scenario.rollback.restart.is_empty() {
             self.clusters.intervene(self.now());
@@ -451,7 +453,7 @@ impl Run {
 
     fn begin_last_read(&mut self, watcher: &mut impl Observer) {
         let now = self.now();
-        // No event of the deployment, so that it is no part of the fingerprint.
+        // This is not a simulation event, so it does not affect the fingerprint.
         let seen = Observed { at: now, process: ProcessId(0), incarnation: 0, what: Observation::LastRead };
         let Self { clusters, .. } = self;
         Watching { clusters, watcher }.observe(&seen);
@@ -463,7 +465,7 @@ impl Run {
                 _ => {}
             }
         }
-        // Looked at once more at this moment: there may be nothing to wait for.
+        // The phase's end is checked again at once, since there may be nothing to wait for.
         self.phase = Phase::LastRead { deadline: now + LAST_READ };
     }
 
@@ -483,7 +485,7 @@ impl Run {
         })
     }
 
-    /// Every consumer has read past every acknowledged record of its partitions, in a group of its share.
+    /// Returns whether every consumer has read past the last acknowledged record of each partition assigned to it.
     fn consumers_caught_up(&self) -> bool {
         let behind = |process: &Process, partition: &TopicPartition| {
             let Node::Consumer(consumer) = self.sim.process(process.id) else { return false };
@@ -497,7 +499,7 @@ impl Run {
     }
 }
 
-/// The simulator, as replay and shrinking see it.
+/// The simulator as a [`Subject`] for replay and shrinking.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Simulator;
 

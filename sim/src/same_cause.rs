@@ -1,7 +1,7 @@
-//! Keeps shrinking on the cause of a failure.
+//! Preserves the cause of a failure while it is shrunk.
 //!
-//! An invariant names what went wrong. An expectation such as `permitted_losses: 0` does not: any loss violates it, and the
-//! smallest one is always a single replica that loses its page cache.
+//! An invariant identifies what went wrong. An expectation such as `permitted_losses: 0` does not: any loss violates
+//! it, and the smallest one is always a single replica that loses its page cache.
 
 use std::convert::Infallible;
 use std::ops::ControlFlow;
@@ -35,7 +35,7 @@ impl SameCause {
         Self(cause.map(|cause| (cause, durability(scenario))))
     }
 
-    /// The cause that is preserved.
+    /// Returns the cause that is preserved.
     pub(crate) fn cause(&self) -> Option<&Cause> {
         self.0.as_ref().map(|(cause, _)| cause)
     }
@@ -62,7 +62,7 @@ impl Subject for SameCause {
     }
 }
 
-/// The effect that a failed expectation bounds.
+/// Returns the symptom that a failed expectation limits.
 fn symptom(violation: &BrokenLaw) -> Option<Symptom> {
     let is_about = |word: &str| violation.law.rsplit('.').next() == Some(word);
     let outages =

@@ -31,7 +31,7 @@ pub fn available() -> Option<u64> {
     kilobytes("/proc/meminfo", "MemAvailable:")
 }
 
-/// The most memory that this process ever had resident, in bytes; `None` where the system does not tell.
+/// Returns this process's peak resident memory in bytes; `None` if the system does not report it.
 pub fn peak() -> Option<u64> {
     kilobytes("/proc/self/status", "VmHWM:")
 }

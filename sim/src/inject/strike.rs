@@ -1,4 +1,4 @@
-//! What faults do to the engine.
+//! Applies each kind of fault to the simulation.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -23,7 +23,7 @@ use crate::net::netem::Netem;
 use crate::net::rule::{Effect, PortFilter, Rule, RuleId};
 
 impl Injector {
-    /// Does what the fault does, and says what undoes it.
+    /// Applies the fault and returns the actions that undo it.
     pub(super) fn strike(
         &mut self,
         index: usize,
@@ -122,7 +122,8 @@ impl Injector {
             }
             Fault::RouteLost { .. } => rules(Effect::NoRoute),
             Fault::LinkDown { host: _ } => {
-                // Of all pairs of the host each stands there both ways; those that it sends on are told of.
+                // The scope lists each of the host's links in both directions. Only the host itself sees a "no route"
+                // error.
                 let Some(host) = fault_host(&scope.links) else { return Vec::new() };
                 let (own, others): (Vec<_>, Vec<_>) = scope.links.iter().copied().partition(|(from, _)| *from == host);
                 let told = add_rules(sim, &own, &ports, Effect::NoRoute);
@@ -147,7 +148,7 @@ impl Injector {
         }
     }
 
-    /// Begins a fault that comes and goes.
+    /// Starts an intermittent fault.
     fn come_and_go(&mut self, index: usize, what: Striking, on: Span, off: Span, sim: &Simulation<Node>) -> Vec<Undo> {
         self.cycles.insert(index, Cycle { what, on, off });
         self.steps.insert((sim.now(), Step::On(index)), ());
@@ -180,9 +181,9 @@ impl Injector {
                     self.hold(Hold::Down(*process));
                     sim.hold_down(*process);
                     sim.terminate(*process);
-                    // Whatever it has not done by then it will not do.
+                    // The process is killed when its grace period ends.
                     self.steps.insert((sim.now() + *grace, Step::GraceOver(index, *process)), ());
-                    // A part ends before its whole.
+                    // On a combined node, the broker exits before the node does, so only the node is polled.
                     if again && !sim.is_part(*process) {
                         self.steps.insert((sim.now() + LOOK, Step::Look(index, *process)), ());
                     }
@@ -232,7 +233,7 @@ impl Injector {
         processes.iter().map(|process| Undo::Resume(*process)).collect()
     }
 
-    /// Leaves so many bytes of each disk.
+    /// Fills each disk, leaving `leave` bytes free.
     fn fill_disks(&mut self, leave: u64, hosts: &[HostId], sim: &mut Simulation<Node>) -> Vec<Undo> {
         let fill = |host: &HostId| {
             let capacity = sim.disk(*host).used.saturating_add(leave);
@@ -276,13 +277,13 @@ impl Injector {
     }
 }
 
-/// The host that all pairs of a link that is down have in common; with two hosts in all, the first.
+/// Returns the host that all links have in common; with only two hosts, the first.
 fn fault_host(links: &[(HostId, HostId)]) -> Option<HostId> {
     let (a, b) = *links.first()?;
     [a, b].into_iter().find(|host| links.iter().all(|(from, to)| from == host || to == host))
 }
 
-/// The ports of either list: a connection that is reset has both ends.
+/// Returns the source and destination ports together, since a reset affects both ends of a connection.
 fn listed(route: &Route) -> Vec<Port> {
     let mut ports = [route.ports.src.clone(), route.ports.dst.clone()].concat();
     ports.sort_unstable();
@@ -290,7 +291,7 @@ fn listed(route: &Route) -> Vec<Port> {
     ports
 }
 
-/// Disk faults: what they do to each of `hosts`, and what undoes them.
+/// Applies a disk fault to each of `hosts` and returns the actions that undo it.
 fn strike_disks(
     fault: &Fault,
     hosts: &[HostId],
@@ -334,8 +335,8 @@ fn strike_disks(
     undo
 }
 
-/// One rule per sender, so that a route's pairs are covered and nothing else. Senders that share a line and reach the same hosts are
-/// in one: those of a site, for each direction.
+/// Adds one rule per sender, covering exactly the given links. With a shared netem, senders that have the same
+/// receivers (a site, in one direction) share one rule.
 pub(super) fn add_rules(
     sim: &mut Simulation<Node>,
     links: &[(HostId, HostId)],

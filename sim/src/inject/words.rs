@@ -1,4 +1,4 @@
-//! A scenario's words in the engine's terms.
+//! Converts scenario types to the engine's types.
 
 use models::process::{DiskError, Loss as CrashLoss};
 use models::time::Span;
@@ -11,15 +11,15 @@ use crate::net::netem::{Chance, Distribution, Loss, Netem, Ppm, Slot};
 use crate::net::resolver::Answer;
 use crate::net::rule::{Effect, PortFilter};
 
-/// How long a resolver asks in vain: `timeout:5 attempts:2` of resolv.conf(5), with one server.
+/// Time until a resolver gives up: `timeout:5 attempts:2` of resolv.conf(5), with one server.
 const RESOLVER_TIMEOUT: Span = Span::from_secs(10);
 
-/// A share in the engine's unit.
+/// Converts a share to parts per million.
 pub(crate) fn ppm(share: Share) -> Ppm {
     Ppm(share.ppm())
 }
 
-/// A scenario's netem in the engine's terms. Rates go from bits to bytes.
+/// Converts netem settings. Rates change from bits to bytes.
 pub(crate) fn netem(words: &words::Netem) -> Netem {
     let chance = |c: words::Correlated| Chance { probability: ppm(c.share), correlation: ppm(c.correlation) };
     Netem {
@@ -56,7 +56,7 @@ pub(crate) fn netem(words: &words::Netem) -> Netem {
     }
 }
 
-/// What a cut does to packets.
+/// Returns the effect of a cut on packets.
 pub(super) fn effect(mode: Mode) -> Effect {
     match mode {
         Mode::Silent => Effect::Cut,
@@ -87,7 +87,7 @@ pub(super) fn crash_loss(unsynced: Unsynced) -> CrashLoss {
     }
 }
 
-/// Processes see two errors: no space, and any other.
+/// Converts a disk failure. Processes distinguish only two errors: no space, and any other.
 pub(super) fn failing(errno: Errno, ops: DiskOps, share: Share) -> Failing {
     let error = match errno {
         Errno::NoSpace => DiskError::Full,

@@ -1,6 +1,7 @@
-//! The messages of a run around the moments that matter, which the page shows as arrows when it is zoomed in.
+//! The messages around key events, which the HTML report draws as arrows when zoomed in.
 //!
-//! All messages of a run would be hundreds of megabytes. Who looks that closely looks at where a fault begins or ends, or at a breach.
+//! All messages of a run would take hundreds of megabytes, so only those around a fault's start or end or a violation
+//! are kept.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -18,21 +19,22 @@ use crate::travel::post::Post;
 use crate::travel::tape::NodeNoted;
 use crate::travel::words;
 
-/// How long before and after a moment.
+/// Extent of the window before and after an event.
 pub(super) const AROUND: (Span, Span) = (Span::from_ms(250), Span::from_secs(1));
-/// Most messages of a page; each takes some 30 bytes.
+/// Maximum number of messages in a report. Each takes about 30 bytes.
 const MOST: usize = 40_000;
 
-/// What was said.
+/// The recorded messages.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Messages {
-    /// What messages are called, each once.
+    /// Distinct message names.
     pub names: Vec<String>,
-    /// By the time of sending: when sent, when it came (`null` if not soon), from which lane, to which, and its name's position.
+    /// In order of sending: send time, arrival time (`null` if outside the window), sender lane, receiver lane, and
+    /// index into `names`.
     pub sent: Vec<(f64, Option<f64>, u16, u16, u32)>,
 }
 
-/// The messages around these moments of a run that has not come to them.
+/// Records the messages around `moments`, which `run` must not have reached yet.
 pub(super) fn messages(mut run: Run, moments: &[Instant]) -> Messages {
     let start = run.start();
     let windows = windows(moments);
@@ -56,7 +58,7 @@ pub(super) fn messages(mut run: Run, moments: &[Instant]) -> Messages {
     Messages { names, sent: mail.sent }
 }
 
-/// The time around each moment, where they meet together.
+/// Returns the window around each time, merging those that overlap.
 fn windows(moments: &[Instant]) -> Vec<(Instant, Instant)> {
     let mut moments = moments.to_vec();
     moments.sort_unstable();
@@ -72,11 +74,11 @@ fn windows(moments: &[Instant]) -> Vec<(Instant, Instant)> {
     windows
 }
 
-/// What was sent and has not come.
+/// Collects messages and matches each arrival to its send.
 struct Mail {
     start: Instant,
     names: BTreeMap<String, u32>,
-    /// Positions among `sent`.
+    /// Messages in flight, as indices into `sent`.
     under_way: Post<usize>,
     sent: Vec<(f64, Option<f64>, u16, u16, u32)>,
 }

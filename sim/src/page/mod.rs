@@ -89,7 +89,7 @@ pub fn html(page: &Page) -> String {
         ("{{paint.js}}", include_str!("paint.js")),
         ("{{page.js}}", include_str!("page.js")),
     ];
-    let data = serde_json::to_string(page).expect("a page has no maps with odd keys");
+    let data = serde_json::to_string(page).expect("a page has only string keys");
     filled(include_str!("page.html"), &parts, &data)
 }
 
@@ -108,7 +108,7 @@ fn filled(template: &str, parts: &[(&str, &str)], data: &str) -> String {
 }
 
 #[test]
-fn what_users_write_stays_text() {
+fn user_text_is_not_interpreted_as_markup() {
     let name = "</script><script>alert(1)</script>{{page.js}}";
     let page = Page { title: name.to_owned(), ..Page::default() };
     let html = html(&page);

@@ -169,7 +169,7 @@ pub fn html(sheet: &Sheet) -> String {
 }
 
 #[test]
-fn what_users_write_stays_text() {
+fn user_text_is_not_interpreted_as_markup() {
     let name = "</script><script>alert(1)</script>{{sheet.js}}";
     let html = html(&Sheet { title: name.to_owned(), ..Sheet::default() });
     assert!(!html.contains("<script>alert") && html.contains("\\u003c/script>\\u003cscript>alert(1)"));

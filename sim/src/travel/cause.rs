@@ -1,10 +1,10 @@
-//! What led to a breach: back from the step on which it came about, along what triggered what.
+//! Traces a violation back through the inputs that caused it.
 //!
-//! A step is an input that a process handled. It was triggered by whoever sent the message, set the timer or asked for the disk; that
-//! step again by another, and so on until a process started. Most of such a chain goes round in circles, as a follower fetches and
-//! fetches again: of steps that say the same between the same two, the last is kept.
+//! A step is an input that a process handled. It was triggered by the step that sent the message, set the timer or
+//! issued the disk request, and so on back to a process start. Most of such a chain repeats, as with a follower's fetch
+//! loop, so only the last of equal steps between the same two processes is kept.
 //!
-//! The run goes on twice: once to know who triggered whom, and once more to put the few steps that count into words.
+//! The run is executed twice: once to record the triggers, and once to describe the few steps in the chain.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -21,50 +21,50 @@ use super::words;
 use crate::kernel::trace::What;
 use crate::run::Run;
 
-/// Of a longer chain only the end is followed.
+/// Maximum length of a chain. Of a longer one, only the end is followed.
 const LONGEST: usize = 20_000;
 
 /// A step of the chain.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Link {
-    /// When.
+    /// Time at which the input was handled.
     pub at: Instant,
-    /// When it was triggered: when the message was sent, or the timer set.
+    /// Time at which it was triggered: the message was sent or the timer set.
     pub since: Instant,
-    /// Who handled the input.
+    /// The process that handled the input.
     pub process: ProcessId,
-    /// Who had sent it, if it was a message.
+    /// The sender, if the input was a message.
     pub from: Option<ProcessId>,
-    /// What it was.
+    /// Description of the input.
     pub what: String,
 }
 
-/// What chains are looked for.
+/// The event that a chain leads to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Breach {
-    /// A broken law; where no step breaks one, the loss of an acknowledged record.
+    /// An invariant violation, or the loss of an acknowledged record if no step violates an invariant.
     Law,
-    /// The loss of an acknowledged record. Nothing is looked at after it.
+    /// The loss of an acknowledged record. The search stops there.
     Loss,
 }
 
-/// The chain that ends where this happens for the first time, from where the `run` stands now. Empty where no step does it, as when a law is
-/// judged by the clock or at the end.
+/// Returns the chain from the current state of `run` to the first such event. Empty if no step causes it, as when an
+/// invariant is checked by a deadline or at the end.
 pub fn of_breach(run: Run, breach: Breach) -> Vec<Link> {
     let chain = Steps::up_to(breach, run.clone()).chain();
     links(run, &chain)
 }
 
-/// Who triggered each step, by the number of the step.
+/// The trigger of each step, by step number.
 #[derive(Default)]
 struct Steps {
     trigger: Vec<Option<u32>>,
-    /// The step of each process that is under way.
+    /// The current step of each process.
     current: BTreeMap<ProcessId, u32>,
     sent: Post<u32>,
-    /// Timers, disk requests and connection attempts, by the process's number for them.
+    /// The step that requested each timer, disk operation and connection, by the process's id for it.
     asked: BTreeMap<(ProcessId, Asked), u32>,
-    /// Who dials whom.
+    /// The step that last opened a connection between two processes.
     dialled: BTreeMap<(ProcessId, ProcessId), u32>,
     breach: Option<u32>,
 }
@@ -89,7 +89,7 @@ impl Steps {
             for noted in run.simulation_mut().take_trace() {
                 steps.take(&noted, &run);
             }
-            // What the clock or a fault does is no step.
+            // Deadlines and faults are not steps.
             let step = (steps.trigger.len() > before).then(|| steps.trigger.len() as u32 - 1);
             if run.is_broken() {
                 steps.breach = step;
@@ -159,7 +159,7 @@ impl Steps {
         }
     }
 
-    /// The steps that led to the breach, the first one first.
+    /// Returns the steps that led to the violation, in chronological order.
     fn chain(&self) -> Vec<u32> {
         let next = |step: &u32| self.trigger[*step as usize];
         let mut chain: Vec<u32> = std::iter::successors(self.breach, next).take(LONGEST).collect();
@@ -168,7 +168,7 @@ impl Steps {
     }
 }
 
-/// Puts these steps into words, those left out that come again later.
+/// Describes the given steps, omitting those that recur later.
 fn links(mut run: Run, chain: &[u32]) -> Vec<Link> {
     let mut links = Vec::new();
     let mut wanted = chain.iter().copied().peekable();

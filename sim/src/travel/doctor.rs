@@ -1,11 +1,9 @@
-//! Runs the same thing twice and finds the first thing that is not the same.
+//! The determinism check: runs the same simulation twice and finds the first difference.
 //!
-//! The two runs are made apart: on threads of their own, one of them on a heap that is laid out differently, so that whatever
-//! depends on addresses, on the thread or on a hasher's random keys has every chance to show. They are compared not only by
-//! what processes were given but by what each process asked for while it handled it, so that the first difference is blamed
-//! on the process that made it and not on the one that it reached first. At the end of each second the state of every process is
-//! compared as well: a difference may sleep there for long before anybody says anything else. What both runs did in the current
-//! second is kept, and no more.
+//! The two runs use separate threads, and one uses a differently laid out heap, to expose any dependence on addresses,
+//! threads or a hasher's random keys. Effects are compared as well as inputs, so that a difference is attributed to the
+//! process that caused it rather than the first one that it reached. The state of every process is also compared once a
+//! second, since a difference may stay latent for a long time. Only the current second's events are kept.
 
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -23,28 +21,28 @@ use crate::kernel::trace::{Noted, What};
 use crate::report::board::moment;
 use crate::run::Run;
 
-/// Runs are compared in stretches of this length.
+/// Length of the intervals in which runs are compared.
 const STRETCH: Span = Span::from_secs(1);
-/// Stretches that one run may be ahead of the other.
+/// Number of intervals that one run may be ahead of the other.
 const AHEAD: usize = 4;
 
-/// Something that can be run under the eyes of the doctor.
+/// A simulation that can be checked for determinism.
 pub trait Patient {
-    /// What its processes say to each other.
+    /// The messages between its processes.
     type Message: Payload + Send;
-    /// What their timers carry.
+    /// The payload of their timers.
     type Timer: Copy + Debug + Hash + Send;
 
-    /// Keeps from now on what happens.
+    /// Starts recording events.
     fn watch(&mut self);
 
-    /// Runs up to a moment and returns what happened; nothing once it is over.
+    /// Runs up to `until` and returns the events; `None` once the simulation is over.
     fn advance(&mut self, until: Instant) -> Option<Vec<Noted<Self::Message, Self::Timer>>>;
 
-    /// The fingerprint so far.
+    /// Returns the fingerprint so far.
     fn fingerprint(&self) -> u64;
 
-    /// The fingerprint of what each process remembers, by its id.
+    /// Returns a fingerprint of each process's state, by process id.
     fn states(&self) -> Vec<u64>;
 }
 
@@ -101,81 +99,85 @@ where
     }
 }
 
-/// What the doctor found.
+/// Result of a determinism check.
 #[derive(Clone, Debug)]
 pub enum Diagnosis<M, T> {
     /// Both runs are the same.
     Deterministic {
-        /// How many inputs, effects and observations were compared.
+        /// Number of inputs, effects and observations compared.
         compared: u64,
-        /// Of either run.
+        /// The fingerprint of both runs.
         fingerprint: u64,
     },
-    /// They part.
+    /// The runs diverge.
     Parted(Box<Difference<M, T>>),
-    /// Nobody has said anything else so far, but a process remembers something else.
+    /// All events match so far, but the state of a process differs.
     Remembers {
         /// The first such process.
         process: ProcessId,
-        /// The end of the second in which it came about.
+        /// End of the second in which the state diverged.
         until: Instant,
     },
 }
 
-/// The first thing that is not the same.
+/// The first difference between two runs.
 #[derive(Clone, Debug)]
 pub struct Difference<M, T> {
-    /// How many things were the same before.
+    /// Number of identical events before it.
     pub agreed: u64,
-    /// The thing in the one run; `None` if it has come to an end.
+    /// The event in the first run; `None` if it has no more.
     pub first: Option<Noted<M, T>>,
-    /// The thing in the other run.
+    /// The event in the second run.
     pub second: Option<Noted<M, T>>,
-    /// What the process was handling, if what it asked for differs.
+    /// The input that the process was handling, if its effects differ.
     pub handling: Option<Noted<M, T>>,
-    /// Whether the process asked for the same things, in another order.
+    /// Whether the process produced the same effects in a different order.
     pub reordered: bool,
 }
 
 impl<M, T> Difference<M, T> {
-    /// The process to look at.
+    /// Returns the process in which the runs diverge.
     pub fn process(&self) -> Option<ProcessId> {
         self.first.as_ref().or(self.second.as_ref()).map(|noted| noted.process)
     }
 
-    /// When.
+    /// Returns the time of the divergence.
     pub fn at(&self) -> Option<Instant> {
         let at = |noted: &Option<Noted<M, T>>| noted.as_ref().map(|noted| noted.at);
         at(&self.first).into_iter().chain(at(&self.second)).min()
     }
 
-    /// What such a difference usually comes from, the likeliest first.
+    /// Returns the usual causes of such a difference, most likely first.
     pub fn suspects(&self) -> Vec<&'static str> {
         let either = self.first.as_ref().or(self.second.as_ref());
         let restarted = either.is_some_and(|noted| noted.incarnation > 1);
         let is_effect = either.is_some_and(|noted| matches!(noted.what, What::Effect(_)));
         let mut suspects = Vec::new();
         if self.reordered {
-            suspects.push("iteration over something unordered (HashMap, HashSet): the same things in another order");
+            suspects.push(
+                "iteration over an unordered collection (HashMap, HashSet): the same effects in a different order",
+            );
         }
         if restarted {
-            suspects.push("state that a restart does not clear: it is not the first life of the process");
+            suspects.push("state that a restart does not clear: this is not the first incarnation of the process");
         }
         if is_effect {
-            suspects.push("a stream of chance that is shared with somebody else, or not keyed by the seed");
-            suspects.push("the wall clock, a thread's identity or an address that found its way into a decision");
+            suspects.push("a random stream that is shared, or not derived from the seed");
+            suspects.push("a decision that depends on the wall clock, a thread id or a memory address");
             if !self.reordered {
-                suspects.push("iteration over something unordered, of which only a part was used");
+                suspects.push("partial iteration over an unordered collection");
             }
         } else {
-            suspects.push("the engine, not the process: the queue's order, a stream of the network or of a disk");
-            suspects.push("state of the process that it shares with the other run (a static, a thread local)");
+            suspects.push(
+                "the engine rather than the process: event queue order, or a random stream of the network or a disk",
+            );
+            suspects.push("process state that is shared with the other run (a static or a thread local)");
         }
         suspects
     }
 }
 
-/// What came of a stretch.
+/// The events and final state of one interval.
 struct Stretch<P: Patient> {
     until: Instant,
     happened: Vec<Noted<P::Message, P::Timer>>,
@@ -183,18 +185,18 @@ struct Stretch<P: Patient> {
     states: Vec<u64>,
 }
 
-/// Makes the same thing twice, runs both up to `limit` and compares them.
+/// Builds the simulation twice, runs both up to `limit` and compares them.
 ///
 /// # Panics
-/// If one of the runs does.
+/// If either run panics.
 pub fn examine<P: Patient>(make: impl Fn() -> P + Sync, limit: Instant) -> Diagnosis<P::Message, P::Timer> {
     compare_runs(&make, &make, limit)
 }
 
-/// Runs two things up to `limit` and finds where they part.
+/// Runs two simulations up to `limit` and finds where they diverge.
 ///
 /// # Panics
-/// If one of the runs does.
+/// If either run panics.
 pub fn compare_runs<P: Patient>(
     first: &(impl Fn() -> P + Sync),
     second: &(impl Fn() -> P + Sync),
@@ -212,7 +214,7 @@ pub fn compare_runs<P: Patient>(
             }),
         ];
         let diagnosis = compare::<P>(&first, &second);
-        // Whoever still runs stops when nobody listens.
+        // Dropping the receivers stops any run that is still going.
         drop((first, second));
         for run in runs {
             if let Err(panic) = run.join() {
@@ -223,7 +225,7 @@ pub fn compare_runs<P: Patient>(
     })
 }
 
-/// Leaves a heap full of holes of odd sizes, so that addresses and their order differ from those of the other run.
+/// Fragments the heap, so that addresses and their order differ from those of the other run.
 fn disturb_heap() -> Vec<Vec<u8>> {
     let mut kept: Vec<Vec<u8>> = (1..2_000_usize).map(|n| vec![0; n * 37 % 4_099 + 1]).collect();
     let mut index = 0;
@@ -281,7 +283,7 @@ fn difference<M: Payload, T: Clone + Hash>(before: u64, one: &[Noted<M, T>], two
     Difference { agreed: before + same as u64, first, second, handling: handling.map(|at| one[at].clone()), reordered }
 }
 
-/// The effects of the input at `from`, without their order.
+/// Returns the sorted digests of the effects of the input at `from`.
 fn effects_of<M: Payload, T: Hash>(noted: &[Noted<M, T>], from: usize) -> Vec<u64> {
     let effects = noted[from + 1..].iter().take_while(|n| matches!(n.what, What::Effect(_)));
     let mut digests: Vec<_> = effects.map(|n| n.digest()).collect();
@@ -289,7 +291,7 @@ fn effects_of<M: Payload, T: Hash>(noted: &[Noted<M, T>], from: usize) -> Vec<u6
     digests
 }
 
-/// Processes whose connections nobody knows: both runs are over.
+/// Process names without connection peers, which are unknown once the runs are over.
 struct Unconnected<F>(F);
 
 impl<F: Fn(ProcessId) -> String> Names for Unconnected<F> {
@@ -302,16 +304,17 @@ impl<F: Fn(ProcessId) -> String> Names for Unconnected<F> {
     }
 }
 
-/// The difference in words. `name` says what a process is called.
+/// Describes a difference. `name` returns the name of a process.
 pub fn text<M: Debug, T: Debug>(
     difference: &Difference<M, T>,
     start: Instant,
     name: impl Fn(ProcessId) -> String,
 ) -> String {
-    let who = difference.process().map_or_else(|| "nobody".to_owned(), &name);
+    let who = difference.process().map_or_else(|| "no process".to_owned(), &name);
     let at = difference.at().map_or_else(|| "the end of a second".to_owned(), |at| moment(at, start));
     let agreed = difference.agreed;
-    let mut out = format!("NOT DETERMINISTIC: two runs part at {at}, in {who} ({agreed} things agree before)\n");
+    let mut out =
+        format!("NOT DETERMINISTIC: two runs diverge at {at}, in {who} (identical events before: {agreed})\n");
     out += &sides(difference, start, &name);
     for (place, suspect) in difference.suspects().iter().enumerate() {
         out += &format!("  {}  {suspect}\n", if place == 0 { "suspect  " } else { "         " });
@@ -319,7 +322,7 @@ pub fn text<M: Debug, T: Debug>(
     out
 }
 
-/// What happens in either run where they part, a line each.
+/// Describes the event of each run at the divergence, one line each.
 pub fn sides<M: Debug, T: Debug>(
     difference: &Difference<M, T>,
     start: Instant,

@@ -1,5 +1,5 @@
-//! Moving through the time of a run: [`tape`] winds it to any moment, [`odds`] asks what could have come instead, [`doctor`]
-//! compares two runs, [`cause`] follows a breach back to what led to it.
+//! Time travel: [`tape`] seeks to any time in a run, [`odds`] forks it to estimate a failure's probability, [`doctor`]
+//! compares two runs, and [`cause`] traces a violation back to its causes.
 
 pub mod cause;
 pub mod doctor;

@@ -1,5 +1,7 @@
-//! Where did it become likely? From moments of a failing run many futures are run, each with streams of its own but the same
-//! state and the same rest of the schedule, and those that break the same law are counted.
+//! Estimates when a failure became likely.
+//!
+//! A failing run is forked many times at several points. Each fork (a "future") has the same state and remaining
+//! schedule but its own RNG streams. The forks that violate the same invariant are counted.
 
 use std::ops::ControlFlow;
 
@@ -13,88 +15,88 @@ use crate::run::{Finished, Run};
 use replay::story::apart::Story;
 use replay::story::timeline::Line;
 
-/// How much is run.
+/// The amount of sampling.
 #[derive(Clone, Copy, Debug)]
 pub struct Effort {
-    /// Futures of each moment.
+    /// Forked runs per point in time.
     pub futures: u64,
-    /// Moments, the first and the last included.
+    /// Number of points in time, including the first and the last.
     pub moments: u64,
-    /// How often the stretch of the jump is halved.
+    /// Number of times to bisect the interval of the jump.
     pub refinements: u32,
 }
 
-/// What became of a future.
+/// Result of a forked run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fate {
-    /// It broke the law in question.
+    /// It violated the same invariant.
     Broke,
-    /// It broke another law, and was not pursued.
+    /// It stopped at a violation of another invariant.
     BrokeAnother,
-    /// It broke nothing.
+    /// It passed.
     Held,
 }
 
-/// The futures of a moment.
+/// The results of the runs forked at one point in time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Point {
-    /// When they part from the run.
+    /// Time of the fork.
     pub at: Instant,
-    /// How many were run.
+    /// Number of forked runs.
     pub futures: u64,
-    /// How many broke the law.
+    /// Number that violated the same invariant.
     pub broke: u64,
-    /// How many broke another law instead.
+    /// Number that violated another invariant instead.
     pub broke_another: u64,
 }
 
 impl Point {
-    /// The share that broke the law.
+    /// Returns the share that violated the same invariant.
     pub fn share(&self) -> f64 {
         self.broke as f64 / self.futures as f64
     }
 
-    /// Wilson's 95 % interval of the probability.
+    /// Returns the Wilson 95 % interval of the probability.
     pub fn interval(&self) -> (f64, f64) {
         wilson(self.broke, self.futures)
     }
 
-    /// Whether `later` is more probable beyond doubt: the intervals do not meet.
+    /// Returns whether `later` is significantly more probable: the intervals do not overlap.
     pub fn is_below(&self, later: &Self) -> bool {
         self.interval().1 < later.interval().0
     }
 }
 
-/// Where the probability rises most.
+/// The interval in which the probability rises most.
 #[derive(Clone, Debug)]
 pub struct Jump {
-    /// The last moment before it.
+    /// The last point before the rise.
     pub from: Point,
-    /// The first moment after it.
+    /// The first point after it.
     pub to: Point,
-    /// Whether the rise is beyond doubt.
+    /// Whether the rise is statistically significant.
     pub is_significant: bool,
-    /// What happened in the run meanwhile.
+    /// The timeline of the original run in that interval.
     pub story: Vec<Line>,
 }
 
-/// The answer.
+/// The failure probability along a run.
 #[derive(Clone, Debug)]
 pub struct Odds {
-    /// The law, or the expectation.
+    /// The violated invariant or expectation.
     pub law: String,
-    /// When the run broke it.
+    /// Time of the violation in the original run.
     pub broken_at: Instant,
-    /// The end of the run's start-up; moments count from it.
+    /// End of the warm-up, from which printed times count.
     pub start: Instant,
-    /// By time.
+    /// The sampled points in chronological order.
     pub points: Vec<Point>,
-    /// Where it became likely; nothing if it never rose.
+    /// The interval in which the failure became likely; `None` if the probability never rose.
     pub jump: Option<Jump>,
 }
 
-/// Calls the task with every number below the count, and returns the results, in any order. Some or all may be missing where the work
-/// was cut short.
+/// Calls a task with every number below a count and returns the results in any order. After an interrupt, some or all
+/// may be missing.
 pub type Map<'a> = &'a dyn Fn(u64, &(dyn Fn(u64) -> Fate + Sync)) -> Vec<Fate>;
 
 struct Asking<'a> {
@@ -104,8 +106,8 @@ struct Asking<'a> {
     map: Map<'a>,
 }
 
-/// Asks for the odds along a recorded run that broke something. Nothing if it did not. `map` may use as many threads as it
-/// likes: the answer does not depend on them.
+/// Estimates the failure probability along a recorded run; `None` if it has no violation. The result does not depend on
+/// how many threads `map` uses.
 pub fn ask(record: &Record, effort: Effort, map: Map<'_>) -> Option<Odds> {
     let violation = record.outcome.violation.as_ref()?;
     let run = Run::new(record.scenario.clone(), record.seeds, &record.schedule);
@@ -154,7 +156,7 @@ pub fn ask(record: &Record, effort: Effort, map: Map<'_>) -> Option<Odds> {
     Some(Odds { law: violation.law.clone(), broken_at, start, points, jump })
 }
 
-/// Evenly from the end of the start-up to the last moment before the law was broken.
+/// Returns evenly spaced times from the end of the warm-up to just before the violation.
 fn moments(start: Instant, broken_at: Instant, count: u64) -> Vec<Instant> {
     let last = Instant::from_ns(broken_at.as_ns().saturating_sub(1));
     if last <= start {
@@ -168,15 +170,15 @@ fn advance(run: &mut Run, until: Instant, seen: &mut impl FnMut(&Observed)) {
     run.advance_to(until, seen, &mut |_| ControlFlow::Continue(()));
 }
 
-/// The neighbours between which the probability rises most, if it rises beyond doubt.
+/// Returns the index of the adjacent points with the steepest significant rise, if any.
 fn steepest(known: &[(Run, Point)]) -> Option<usize> {
     let rise = |index: &usize| (known[index + 1].1.share() - known[*index].1.share(), std::cmp::Reverse(*index));
     let candidates = (0..known.len().saturating_sub(1)).filter(|i| known[*i].1.is_below(&known[i + 1].1));
     candidates.max_by(|a, b| rise(a).partial_cmp(&rise(b)).unwrap_or(std::cmp::Ordering::Equal))
 }
 
-/// The shortest stretch over which the probability rises beyond doubt; of equally short ones the steepest. Failing that, the
-/// neighbours with the largest rise at all.
+/// Returns the shortest interval with a significant rise, the steepest on a tie. Otherwise returns the adjacent points
+/// with the largest rise.
 fn widest(points: &[Point]) -> Option<(Point, Point)> {
     let pairs = (0..points.len()).flat_map(|a| (a + 1..points.len()).map(move |b| (points[a], points[b])));
     let certain =
@@ -189,7 +191,7 @@ fn widest(points: &[Point]) -> Option<(Point, Point)> {
 }
 
 impl Asking<'_> {
-    /// Nothing where no future was run.
+    /// Forks `run` and counts the results; `None` if no fork was run.
     fn point(&self, run: &Run, at: Instant) -> Option<Point> {
         let (seed, law) = (self.seed, self.law);
         let fates = (self.map)(self.futures, &|number| {
@@ -217,5 +219,5 @@ fn fate(finished: &Finished, law: &str) -> Fate {
 fn moments_go_from_the_start_to_just_before_the_end() {
     let at = Instant::from_ns;
     assert_eq!(moments(at(100), at(201), 3), [at(100), at(150), at(200)]);
-    assert_eq!(moments(at(100), at(50), 3), [at(49)], "broken during the start-up");
+    assert_eq!(moments(at(100), at(50), 3), [at(49)], "violated during the warm-up");
 }

@@ -1,4 +1,4 @@
-//! Messages under way: who sends what is known when it arrives.
+//! Matches each arriving message to the data recorded when it was sent.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
@@ -7,7 +7,8 @@ use models::fingerprint::Fingerprint;
 use models::id::ProcessId;
 use models::process::Payload;
 
-/// What is known of each message under way, by sender, receiver and words. What was said first arrives first.
+/// Data for each message in flight, keyed by sender, receiver and content. Identical messages are matched in FIFO
+/// order.
 #[derive(Debug)]
 pub struct Post<T>(BTreeMap<(ProcessId, ProcessId, u64), VecDeque<T>>);
 
@@ -18,23 +19,23 @@ impl<T> Default for Post<T> {
 }
 
 impl<T> Post<T> {
-    /// A message is on its way.
+    /// Records that a message was sent.
     pub fn send(&mut self, from: ProcessId, to: ProcessId, message: &impl Payload, known: T) {
         self.0.entry((from, to, said(message))).or_default().push_back(known);
     }
 
-    /// It has arrived; `None` if nobody saw it leave.
+    /// Returns the data of an arriving message; `None` if its send was not recorded.
     pub fn arrive(&mut self, from: ProcessId, to: ProcessId, message: &impl Payload) -> Option<T> {
         let Entry::Occupied(mut same) = self.0.entry((from, to, said(message))) else { return None };
         let known = same.get_mut().pop_front();
-        // Hardly anything is said twice.
+        // Identical messages are rare, so drop the empty queue.
         if same.get().is_empty() {
             same.remove();
         }
         known
     }
 
-    /// Forgets all that is under way.
+    /// Forgets all messages in flight.
     pub fn clear(&mut self) {
         self.0.clear();
     }
