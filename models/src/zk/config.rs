@@ -1,25 +1,25 @@
-//! `zoo.cfg` and the system properties that matter to a partition.
+//! The `zoo.cfg` settings and system properties that matter during a network partition.
 
 use crate::options::options;
 use crate::random::Random;
 use crate::time::Span;
 
 options! {
-    /// The options of a ZooKeeper server. Times without a unit in their name are milliseconds; limits are ticks.
-    /// The defaults are those of `zoo_sample.cfg` where the code has none (`initLimit`, `syncLimit`) or another
-    /// (`tickTime` is 3000 in `QuorumPeerConfig`, 2000 in the sample file that everybody starts from).
+    /// The properties of a ZooKeeper server. Times are in milliseconds and limits in ticks. The defaults come from
+    /// `zoo_sample.cfg` where the code has none (`initLimit`, `syncLimit`) or a different one (`tickTime` is 3000 in
+    /// `QuorumPeerConfig`, but 2000 in the sample file that most deployments start from).
     pub struct ZooKeeperConfig {
         /// The unit of the limits and of session expiry.
         tick_time: u32 = 2000, "tickTime" in 1..=3_600_000;
         /// Ticks a follower may take to connect and synchronise.
         init_limit: u32 = 10, "initLimit" in 1..=1_000_000;
-        /// Ticks without a packet after which leader and follower give each other up.
+        /// Ticks without a packet after which leader and follower disconnect.
         sync_limit: u32 = 5, "syncLimit" in 1..=1_000_000;
         /// Lower bound of session timeouts; default 2 ticks.
         min_session_timeout: Option<u32> = None, "minSessionTimeout";
         /// Upper bound of session timeouts; default 20 ticks.
         max_session_timeout: Option<u32> = None, "maxSessionTimeout";
-        /// How long a dialled election connection may take.
+        /// Connect timeout of election connections.
         cnx_timeout: u32 = 5000, "cnxTimeout" in 1..=3_600_000;
         /// Committed requests kept in memory for DIFF.
         commit_log_count: u32 = 500, "commitLogCount" in 1..=1_000_000;
@@ -29,7 +29,7 @@ options! {
         snap_count: u32 = 100_000, "snapCount" in 2..=2_000_000_000;
         /// Whether the log is fsynced before it is acknowledged.
         force_sync: YesNo = YesNo(true), "forceSync";
-        /// First re-send of a notification.
+        /// Initial interval before an election notification is resent.
         min_notification_interval: u32 = 200, "zookeeper.fastleader.minNotificationInterval" in 1..=3_600_000;
         /// Longest interval between re-sends.
         max_notification_interval: u32 = 60_000, "zookeeper.fastleader.maxNotificationInterval" in 1..=3_600_000;
@@ -74,15 +74,15 @@ impl ZooKeeperConfig {
         self.tick() * u64::from(self.sync_limit)
     }
 
-    /// When a read of a socket whose `SO_TIMEOUT` is `limit` gives up: Java waits in `poll`, and Linux lets its timer be late by up
-    /// to a thousandth, at most 100 ms (`select_estimate_accuracy`), unless the core wakes before. On a busy machine 40 waits of
-    /// 10 s were late by 6.5 to 10.2 ms.
+    /// Returns the actual timeout of a socket read whose `SO_TIMEOUT` is `limit`. Java waits in `poll`, and Linux lets
+    /// that timer fire up to 0.1 % late, at most 100 ms (`select_estimate_accuracy`), unless the core wakes earlier. On
+    /// a busy machine, 40 waits of 10 s were 6.5 to 10.2 ms late.
     pub fn read_timeout(limit: Span, random: &mut Random) -> Span {
         let slack = (limit / 1_000).min(Span::from_ms(100)).as_ns() / 2;
         limit + Span::from_ns(slack + random.below(slack.max(1)))
     }
 
-    /// What a wished-for session timeout is granted as (`ZooKeeperServer.processConnectRequest`).
+    /// Returns the session timeout granted for a requested one (`ZooKeeperServer.processConnectRequest`).
     pub fn negotiate(&self, wish: Span) -> Span {
         let low = self.min_session_timeout.map_or(self.tick() * 2, |ms| Span::from_ms(ms.into()));
         let high = self.max_session_timeout.map_or(self.tick() * 20, |ms| Span::from_ms(ms.into()));

@@ -1,4 +1,4 @@
-//! What a ZooKeeper client and a server say to each other, and the transactions that servers agree on.
+//! The messages between ZooKeeper clients and servers, and the transactions that servers agree on.
 
 use std::fmt;
 use std::sync::Arc;
@@ -10,7 +10,7 @@ use crate::time::{Instant, Span};
 
 /// A znode's path, absolute, without a trailing slash.
 pub type Path = Arc<str>;
-/// A znode's content. Kafka writes JSON; empty is the empty text.
+/// A znode's content. Kafka writes JSON; an empty znode holds the empty string.
 pub type Data = Arc<str>;
 
 /// `-1` as an expected version: any version will do.
@@ -24,9 +24,9 @@ crate::numbered! {
         ConnectRequest {
             /// The newest zxid that any reply to this client carried.
             last_zxid_seen: Zxid,
-            /// The session timeout that the client wishes for.
+            /// The requested session timeout.
             timeout: Span,
-            /// The session to go on with, or 0 for a new one.
+            /// The session to resume, or 0 for a new one.
             session: SessionId,
             /// The session's password; 0 for a new one.
             password: u64,
@@ -42,18 +42,18 @@ crate::numbered! {
         } = 1,
         /// An operation.
         Request {
-            /// The client's number for it, rising from 1 on each session handle.
+            /// The request id, counted from 1 on each handle.
             xid: i32,
-            /// What to do.
+            /// The operation.
             op: Op,
         } = 2,
-        /// The answer to [`ClientMessage::Request`], in the order of the requests.
+        /// The response to [`ClientMessage::Request`], in request order.
         Reply {
             /// The request's number.
             xid: i32,
             /// The zxid of the write, or the server's last processed zxid for a read.
             zxid: Zxid,
-            /// What came of it.
+            /// The result.
             result: Result<OpResult, ZkError>,
         } = 3,
         /// Keep-alive from the client.
@@ -75,7 +75,7 @@ crate::numbered! {
         Event {
             /// The node that it was set on.
             path: Path,
-            /// What happened to it.
+            /// The event type.
             kind: WatchKind,
         } = 7,
     }
@@ -91,7 +91,7 @@ crate::numbered! {
             path: Path,
             /// Its content.
             data: Data,
-            /// What kind of node.
+            /// The node type.
             mode: CreateMode,
         } = 0,
         /// Deletes a node without children.
@@ -138,7 +138,7 @@ crate::numbered! {
             /// Whether to watch the list (only if the node exists).
             watch: bool,
         } = 6,
-        /// Writes that happen all or not at all, under one zxid.
+        /// Atomic writes under one zxid.
         Multi(Vec<Op>) = 7,
         /// Waits until this server has applied what the leader has proposed so far.
         Sync {
@@ -151,60 +151,60 @@ crate::numbered! {
 }
 
 impl Op {
-    /// Whether it goes through the leader as a transaction.
+    /// Returns whether it goes through the leader as a transaction.
     pub fn is_write(&self) -> bool {
         !matches!(self, Self::Exists { .. } | Self::GetData { .. } | Self::GetChildren { .. } | Self::Sync { .. })
     }
 }
 
-/// What kind of node to create.
+/// The type of node to create.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum CreateMode {
     /// Stays until it is deleted.
     Persistent,
     /// As persistent, with a number of ten digits appended: the parent's `cversion`.
     PersistentSequential,
-    /// Goes with the session that created it.
+    /// Deleted when the session that created it ends.
     Ephemeral,
 }
 
 crate::numbered! {
-    /// What came of an operation.
+    /// The result of a successful operation.
     #[derive(Clone, Debug, PartialEq, Eq)]
     pub enum OpResult {
-        /// Of [`Op::Create`].
+        /// Result of [`Op::Create`].
         Created {
             /// The path, with the number of a sequential node.
             path: Path,
             /// The new node's stat.
             stat: Stat,
         } = 0,
-        /// Of [`Op::Delete`].
+        /// Result of [`Op::Delete`].
         Deleted = 1,
-        /// Of [`Op::SetData`] and [`Op::Exists`].
+        /// Result of [`Op::SetData`] and [`Op::Exists`].
         Stat(Stat) = 2,
-        /// Of [`Op::Check`].
+        /// Result of [`Op::Check`].
         Checked = 3,
-        /// Of [`Op::GetData`].
+        /// Result of [`Op::GetData`].
         Data {
             /// The content.
             data: Data,
             /// The stat.
             stat: Stat,
         } = 4,
-        /// Of [`Op::GetChildren`]: names, not paths, in order.
+        /// Result of [`Op::GetChildren`]: sorted names, not paths.
         Children {
             /// The names.
             names: Vec<Path>,
             /// The parent's stat.
             stat: Stat,
         } = 5,
-        /// Of [`Op::Multi`], one for each operation. If one failed, none happened: those before it report
-        /// [`ZkError::RolledBack`], it reports its error, those after it [`ZkError::RuntimeInconsistency`].
+        /// Results of [`Op::Multi`], one per operation. If one fails, none takes effect: those before it report
+        /// [`ZkError::RolledBack`], it reports its error, and those after it report [`ZkError::RuntimeInconsistency`].
         Multi(Vec<Result<OpResult, ZkError>>) = 6,
-        /// Of [`Op::Sync`].
+        /// Result of [`Op::Sync`].
         Synced = 7,
-        /// Of [`Op::CloseSession`].
+        /// Result of [`Op::CloseSession`].
         SessionClosed = 8,
     }
 }
@@ -214,9 +214,9 @@ crate::numbered! {
 pub enum ZkError {
     /// The parent or the node is missing.
     NoNode,
-    /// The node is there already.
+    /// The node already exists.
     NodeExists,
-    /// The node's version is another one.
+    /// The node's version does not match.
     BadVersion,
     /// The node has children.
     NotEmpty,
@@ -243,23 +243,23 @@ impl fmt::Display for ZkError {
 /// A node's `Stat`, as clients see it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Stat {
-    /// Creation.
+    /// Zxid of the creation.
     pub czxid: Zxid,
-    /// Last change of the content.
+    /// Zxid of the last change to the content.
     pub mzxid: Zxid,
-    /// Last change of the children.
+    /// Zxid of the last change to the children.
     pub pzxid: Zxid,
-    /// Changes of the content.
+    /// Number of changes to the content.
     pub version: i32,
-    /// Changes of the children: one per create and per delete (`DataNode.copyStat`).
+    /// Number of changes to the children: one per create and per delete (`DataNode.copyStat`).
     pub cversion: i32,
     /// The session that owns it, or 0.
     pub ephemeral_owner: SessionId,
-    /// How many children.
+    /// Number of children.
     pub num_children: u32,
 }
 
-/// What happened to a watched node.
+/// The type of a watch event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum WatchKind {
     /// `NodeCreated`.
@@ -275,18 +275,18 @@ pub enum WatchKind {
 /// A transaction, as the leader proposed it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Txn {
-    /// Its place in the order.
+    /// The transaction id.
     pub zxid: Zxid,
     /// The session that asked for it.
     pub session: SessionId,
     /// The leader's wall clock when it was proposed.
     pub time: Instant,
-    /// What it does.
+    /// The change it makes.
     pub body: TxnBody,
 }
 
 crate::numbered! {
-    /// What a transaction does. Everything is resolved: applying it cannot fail.
+    /// The change that a transaction makes. It is fully resolved, so applying it cannot fail.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     pub enum TxnBody {
         /// A new session.
@@ -312,7 +312,7 @@ crate::numbered! {
             /// The parent's stored `cversion` afterwards.
             parent_cversion: i32,
         } = 2,
-        /// A node less.
+        /// A node deletion.
         Delete {
             /// Its path.
             path: Path,
@@ -326,15 +326,15 @@ crate::numbered! {
             /// The version afterwards.
             version: i32,
         } = 4,
-        /// A check that held.
+        /// A successful version check.
         Check {
             /// Its path.
             path: Path,
         } = 5,
-        /// Several under one zxid.
+        /// Several changes under one zxid.
         Multi(Vec<TxnBody>) = 6,
-        /// A request that failed; it has a zxid all the same (`PrepRequestProcessor.pRequest`). A failed multi lists what
-        /// each operation reports.
+        /// A failed request, which still gets a zxid (`PrepRequestProcessor.pRequest`). A failed multi lists the result
+        /// of each operation.
         Error {
             /// The error, or that of the first failing operation.
             error: ZkError,
@@ -345,7 +345,7 @@ crate::numbered! {
 }
 
 impl Txn {
-    /// Bytes in the log, roughly: record header plus paths and data.
+    /// Returns the approximate size in the log, in bytes: record header plus paths and data.
     pub fn size(&self) -> u32 {
         64 + self.body.size()
     }
@@ -366,7 +366,7 @@ impl TxnBody {
 }
 
 impl ClientMessage {
-    /// Bytes on the wire, roughly.
+    /// Returns the approximate size on the wire in bytes.
     pub fn wire_size(&self) -> u32 {
         let len = |s: &str| s.len() as u32;
         match self {

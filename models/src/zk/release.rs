@@ -1,4 +1,4 @@
-//! Releases of ZooKeeper, with the defaults of their time.
+//! ZooKeeper versions and their defaults.
 
 use std::fmt;
 
@@ -14,16 +14,21 @@ const RELEASES: &[&str] = &[
     "3.8.2", "3.8.3", "3.8.4", "3.8.5", "3.8.6", "3.9.0", "3.9.1", "3.9.2", "3.9.3", "3.9.4", "3.9.5",
 ];
 
-/// `Learner.connectToLeader`: the pause was a constant. Every other option of the model has had one default since 3.4.
+/// `Learner.connectToLeader`: the delay used to be a constant. No other modelled property has changed its default since
+/// 3.4.
 const SERVER: &[ChangedDefault] = &[("3.6.0", "leaderConnectDelayDuringRetryMs", "1000")];
 
-/// What the model does not know of some releases.
+/// Known differences between some versions and the model.
 const GAPS: &[Gap] = &[
     Gap::Before(
         "3.5.9, 3.6.3, 3.7.0",
-        "a learner logs open proposals once it serves; here before it acknowledges NEWLEADER (ZOOKEEPER-3911)",
+        "a learner logs outstanding proposals only once it serves; the model logs them before it acknowledges \
+         NEWLEADER (ZOOKEEPER-3911)",
     ),
-    Gap::Before("3.6.0", "a learner waits `syncLimit` for each attempt to connect; here `initLimit` for all of them"),
+    Gap::Before(
+        "3.6.0",
+        "a learner waits `syncLimit` for each connection attempt; the model waits `initLimit` in total",
+    ),
 ];
 
 /// A release of ZooKeeper.
@@ -31,27 +36,27 @@ const GAPS: &[Gap] = &[
 pub struct ZooKeeperRelease(Release);
 
 impl ZooKeeperRelease {
-    /// The release of that name; `3.8` is the last one of its line.
+    /// Parses a version; a release line such as `3.8` means its latest version.
     ///
     /// # Errors
-    /// A phrase that says what would be valid.
+    /// Returns a description of the valid values.
     pub fn parse(text: &str) -> Result<Self, String> {
         Release::find(RELEASES, text)
             .map(Self)
             .ok_or_else(|| "a release of ZooKeeper from 3.4 to 3.9, such as 3.8 or 3.8.2".to_owned())
     }
 
-    /// The known defects that it has.
+    /// Returns its known bugs.
     pub fn defects(self) -> Defects {
         Defects::of_release(System::ZooKeeper, self.0)
     }
 
-    /// What it does otherwise than the model, as far as that is known.
+    /// Returns its known differences from the model.
     pub fn gaps(self) -> impl Iterator<Item = &'static str> {
         GAPS.iter().filter_map(move |gap| gap.of(self.0))
     }
 
-    /// A server's options with the defaults of this release.
+    /// Returns the server defaults of this version.
     pub fn server(self) -> ZooKeeperConfig {
         let mut config = ZooKeeperConfig::default();
         self.0.restore(SERVER, |name, value| config.set(name, value));

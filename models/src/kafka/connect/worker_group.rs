@@ -1,7 +1,7 @@
-//! The group of a flow's workers: who runs which task (`WorkerCoordinator`, `AbstractCoordinator`).
+//! The group of a flow's workers, which decides the task assignment (`WorkerCoordinator`, `AbstractCoordinator`).
 //!
-//! Tasks go on while the group rebalances. A worker that has lost its coordinator and finds none for a heartbeat's time gives its
-//! tasks up by itself. One that finds a coordinator in time resumes its heartbeats, without a rebalance.
+//! Tasks keep running during a rebalance. A worker that loses its coordinator and finds none within a heartbeat
+//! interval revokes its own tasks. One that finds a coordinator in time resumes its heartbeats without a rebalance.
 
 use std::collections::BTreeSet;
 use std::hash::Hash;
@@ -33,7 +33,7 @@ const REQUEST_TIMEOUT: Span = Span::from_secs(40);
 const RETRY_BACKOFF: Span = Span::from_ms(100);
 /// `metadata.max.age.ms`.
 const METADATA_MAX_AGE: Span = Span::from_secs(300);
-/// How much longer than a rebalance a JoinGroup may take (`JOIN_GROUP_TIMEOUT_LAPSE`).
+/// Time added to the rebalance timeout for a JoinGroup request (`JOIN_GROUP_TIMEOUT_LAPSE`).
 const JOIN_LAPSE: Span = Span::from_secs(5);
 /// The defaults of the Java clients.
 const LIMITS: ChannelLimits = ChannelLimits {
@@ -44,17 +44,17 @@ const LIMITS: ChannelLimits = ChannelLimits {
     max_in_flight: 100,
     blocking: None,
 };
-/// A coordinator does not look into what members tell each other, so that tasks travel as partitions of this topic, and the protocol
-/// has the name of some strategy.
+/// Member metadata is opaque to the coordinator, so the model encodes tasks as partitions of this topic and uses an
+/// arbitrary strategy as the protocol name.
 const TASKS: Topic = Topic(0);
 const PROTOCOL: Strategy = Strategy::Range;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Stage {
     Unjoined,
-    /// JoinGroup is under way; its number.
+    /// JoinGroup is in flight, with this correlation id.
     Joining(u32),
-    /// SyncGroup is under way; its number.
+    /// SyncGroup is in flight, with this correlation id.
     Syncing(u32),
     Stable,
 }
@@ -71,21 +71,21 @@ pub(super) struct WorkerGroup {
     started: bool,
     stage: Stage,
     coordinator: Option<BrokerId>,
-    /// FindCoordinator is under way.
+    /// The FindCoordinator request in flight.
     finding: Option<(Node, u32)>,
     member: Option<MemberId>,
     generation: Option<i32>,
-    /// The last generation whose assignment came.
+    /// The last generation whose assignment was received.
     completed: Option<i32>,
-    /// What it runs.
+    /// The tasks assigned to this worker.
     mine: BTreeSet<u16>,
     heartbeat: Option<u32>,
     heartbeat_due: Instant,
-    /// The session is taken for lost if no heartbeat is answered by then.
+    /// The session counts as lost if no heartbeat succeeds by this time.
     session_until: Instant,
-    /// It gives its tasks up if it has no coordinator by then.
+    /// The worker revokes its tasks if it has no coordinator by this time.
     patience_until: Option<Instant>,
-    /// When the group is to meet again, because tasks are held back; and what the assignment that is under way says of that.
+    /// Time of the rebalance scheduled for withheld tasks. `will_meet_at` is the same for the assignment in flight.
     meets_at: Option<Instant>,
     will_meet_at: Option<Instant>,
     not_before: Instant,
@@ -93,7 +93,8 @@ pub(super) struct WorkerGroup {
 }
 
 impl WorkerGroup {
-    /// A worker that has not joined. `tasks`: how many there are. It backs off and rebootstraps as the consumer `client` would.
+    /// Creates a worker that has not joined yet. `tasks` is the total number of tasks. It backs off and rebootstraps as
+    /// the consumer `client` would.
     pub(super) fn new(
         client: ClientSpec<ConsumerConfig>,
         group: Group,
@@ -130,33 +131,33 @@ impl WorkerGroup {
         }
     }
 
-    /// Begins to look for the group.
+    /// Starts looking for the group coordinator.
     pub(super) fn start(&mut self, ctx: &mut Ctx<'_>) {
         self.started = true;
         self.network.start(ctx);
     }
 
-    /// The tasks that the worker is to run now.
+    /// Returns the tasks that the worker should be running.
     pub(super) fn mine(&self) -> &BTreeSet<u16> {
         &self.mine
     }
 
-    /// How many tasks there are.
+    /// Returns the total number of tasks.
     pub(super) fn tasks(&self) -> u16 {
         self.tasks
     }
 
-    /// Until when this worker, as leader, holds tasks back for one that has gone.
+    /// Returns the time until which this worker, as leader, withholds a departed worker's tasks.
     pub(super) fn holds_back_until(&self) -> Option<Instant> {
         self.meets_at
     }
 
-    /// Whether an input is for this client.
+    /// Returns whether an input belongs to this client.
     pub(super) fn takes(&self, input: &In) -> bool {
         self.network.takes(input)
     }
 
-    /// Takes an input. [`WorkerGroup::run`] has to follow.
+    /// Handles an input. Must be followed by [`WorkerGroup::run`].
     pub(super) fn on_input(&mut self, ctx: &mut Ctx<'_>, input: In) {
         let event = match input {
             In::Timer { timer: Timer::Kafka(KafkaTimer::Client(ClientTimer::Wake(_, wake))), .. } => {
@@ -187,7 +188,7 @@ impl WorkerGroup {
         }
     }
 
-    /// Leaves the group, if it can be told, and closes all connections.
+    /// Sends LeaveGroup if the coordinator is connected, and closes all connections.
     pub(super) fn leave(&mut self, ctx: &mut Ctx<'_>) {
         if let (Some(coordinator), Some(member)) = (self.coordinator, self.member)
             && self.network.ready_on(ctx, Node::Coordinator(coordinator))
@@ -201,7 +202,7 @@ impl WorkerGroup {
         self.started = false;
     }
 
-    /// Does what can be done now. A worker whose tasks are `stopping` does not join before they have stopped.
+    /// Advances the membership. A worker whose tasks are `stopping` does not join until they have stopped.
     pub(super) fn run(&mut self, ctx: &mut Ctx<'_>, stopping: bool) {
         if !self.started {
             return;
@@ -256,7 +257,7 @@ impl WorkerGroup {
         }
     }
 
-    /// The heartbeat thread rests while the worker joins.
+    /// Returns whether the heartbeat thread is active; it is paused while the worker joins.
     fn beats(&self) -> bool {
         self.coordinator.is_some() && matches!(self.stage, Stage::Syncing(_) | Stage::Stable)
     }
@@ -275,15 +276,16 @@ impl WorkerGroup {
         if self.finding.is_some() || ctx.now < self.not_before {
             return;
         }
-        // Without a node, or with one that is being dialled, the next event of a channel leads here again.
+        // If no node is ready yet, the next channel event retries this.
         if let Some(node) = self.network.least_loaded_ready(ctx) {
             let request = Request::Group(Box::new(GroupRequest::FindCoordinator { group: self.group.clone() }));
             self.finding = Some((node, self.network.send(ctx, node, request)));
         }
     }
 
-    /// `markCoordinatorUnknown`. The worker's thread notices at the end of its poll, which is when the next heartbeat is due, and
-    /// looks for another one for as long as a heartbeat interval. While it joins it looks without end, and its tasks go on.
+    /// `markCoordinatorUnknown`. The worker's thread notices at the end of its poll, when the next heartbeat is due,
+    /// and looks for a coordinator for one heartbeat interval. While joining, it looks indefinitely and its tasks keep
+    /// running.
     fn lose_coordinator(&mut self, ctx: &mut Ctx<'_>, disconnect: bool) {
         let Some(old) = self.coordinator.take() else { return };
         if disconnect {
@@ -358,7 +360,7 @@ impl WorkerGroup {
                         self.prolong(ctx.now);
                         self.rejoin();
                     }
-                    // The answer to a sync that is under way says the same.
+                    // The response to the SyncGroup in flight will carry the same error.
                     _ if self.stage != Stage::Stable => {}
                     error => self.on_error(ctx, error),
                 }
@@ -375,7 +377,7 @@ impl WorkerGroup {
         self.stage = Stage::Unjoined;
         let joined = match answer {
             Ok(joined) => joined,
-            // The id is kept, and the join repeated at once.
+            // Keep the id and rejoin immediately.
             Err(JoinRefused { error: ErrorCode::MemberIdRequired, member }) => {
                 self.member = member;
                 return;
@@ -419,7 +421,7 @@ impl WorkerGroup {
                 return self.on_error(ctx, error);
             }
         };
-        // Whoever had to give something up joins again at once, so that others can have it.
+        // A worker that had tasks revoked rejoins immediately, so that they can be reassigned.
         let gave_up = !self.mine.is_subset(&share);
         self.stage = if gave_up { Stage::Unjoined } else { Stage::Stable };
         self.mine = share;
@@ -438,7 +440,7 @@ impl WorkerGroup {
                 self.generation = None;
                 self.rejoin();
             }
-            // A sync or join is repeated from the join on.
+            // Start over with JoinGroup.
             ErrorCode::RebalanceInProgress => {}
             _ => self.pause(ctx),
         }

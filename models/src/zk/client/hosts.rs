@@ -8,7 +8,7 @@ use crate::random::Random;
 pub(super) struct HostProvider {
     servers: Vec<Address>,
     current: Option<usize>,
-    /// Where the round is complete: the last server that confirmed a session, or the first one.
+    /// The index that completes a round: the last server that confirmed a session, or the first one.
     last: Option<usize>,
 }
 
@@ -24,7 +24,7 @@ impl HostProvider {
         Self { servers: servers.to_vec(), current: None, last: None }
     }
 
-    /// The next server, and whether it is the one where the round began: then the caller sleeps first.
+    /// Returns the next server and whether it completes a round, in which case the caller sleeps first.
     pub(super) fn next(&mut self) -> (Address, bool) {
         let next = self.current.map_or(0, |current| (current + 1) % self.servers.len());
         self.current = Some(next);

@@ -1,9 +1,9 @@
 //! The Java client: one `ZooKeeper` handle with its `ClientCnxn` and `StaticHostProvider`, as of 3.8.4.
 //!
-//! A handle is one session. It cycles through the servers until one confirms the session, keeps the connection alive, and
-//! starts over when it is lost; it dies when a server says that the session has expired, and never by itself. The owner
-//! routes inputs of the handle's connection and timers here and acts on the [`ZkClientEvent`]s that come back; after
-//! [`ZkClientEvent::Expired`] it makes a new handle with another number.
+//! A handle is one session. It cycles through the servers until one confirms the session, keeps the connection alive,
+//! and starts over when the connection is lost. It dies only when a server reports that the session has expired. The
+//! owner routes the handle's connection and timer inputs here and acts on the returned [`ZkClientEvent`]s; after
+//! [`ZkClientEvent::Expired`] it creates a new handle with another number.
 
 mod hosts;
 #[cfg(test)]
@@ -24,71 +24,71 @@ use crate::observation::{Observation, ZkClientState};
 use crate::time::{Instant, Span};
 use crate::world::{Ctx, Message, Timer};
 
-/// What its timers carry.
+/// The payload of a handle's timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct ZkClientTimer {
     /// The handle, as numbered by its owner.
     pub handle: u32,
-    /// What for.
+    /// The timer's purpose.
     pub kind: ZkClientTimerKind,
 }
 
-/// What a handle's timer is for.
+/// The purpose of a handle's timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ZkClientTimerKind {
-    /// The send thread's `select` ends: time to ping, or to give the connection up.
+    /// The send thread's `select` returns, to ping or to drop the connection.
     Wake = 0,
     /// The pause after closing a socket is over.
     CleanedUp = 1,
-    /// The pauses before dialling are over.
+    /// The delay before the next connection attempt is over.
     Dial = 2,
 }
 
-/// Names an operation within its handle.
+/// Identifies an operation within its handle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ZkRequestId(pub u64);
 
-/// What happened to a handle.
+/// An event that a handle reports to its owner.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ZkClientEvent {
     /// `SyncConnected`: a server has confirmed the session.
     Connected,
-    /// `Disconnected`: the connection was lost. Told once per loss of a confirmed connection.
+    /// `Disconnected`: the connection was lost. Reported once per loss of a confirmed connection.
     Disconnected,
-    /// A server said that the session has expired. The handle is dead.
+    /// A server reported that the session has expired. The handle is dead.
     Expired,
-    /// An operation ended.
+    /// An operation completed.
     Reply {
-        /// Which.
+        /// The operation.
         request: ZkRequestId,
         /// The zxid of the write, or the server's last processed zxid for a read; zero if no server answered.
         zxid: Zxid,
-        /// What came of it. [`ZkError::ConnectionLoss`] leaves the outcome of a write open.
+        /// The result. After [`ZkError::ConnectionLoss`], the outcome of a write is indeterminate.
         result: Result<OpResult, ZkError>,
     },
     /// A watch fired.
     Watch {
         /// The node.
         path: Path,
-        /// What happened to it.
+        /// The event type.
         kind: WatchKind,
     },
 }
 
-/// Where the send thread stands.
+/// The state of the send thread.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum State {
     /// Not started yet.
     Idle,
-    /// Sleeping before it dials the host.
+    /// Sleeping before it connects to the host.
     Waiting { to: Address },
     /// The TCP connection is being made.
     Dialling { conn: ConnId },
-    /// The ConnectRequest is under way.
+    /// The ConnectRequest is in flight.
     Priming { conn: ConnId },
     /// A server has confirmed the session.
     Connected { conn: ConnId },
-    /// The socket is closed; the operations, and the loss of a confirmed connection, are told after the pause.
+    /// The socket is closed. Failed operations and the loss of a confirmed connection are reported after the pause.
     CleaningUp { was_connected: bool },
     /// The session has ended.
     Closed,
@@ -101,7 +101,7 @@ struct Packet {
     op: Op,
 }
 
-/// A sent operation: what is needed once the answer comes.
+/// A sent operation that awaits its response.
 #[derive(Clone, Debug, Hash)]
 struct Pending {
     xid: i32,
@@ -116,7 +116,7 @@ pub struct ZooKeeper {
     handle: u32,
     hosts: HostProvider,
     state: State,
-    /// `States.CONNECTED` as Java reports it: it outlives the socket until the next dial begins.
+    /// `States.CONNECTED` as Java reports it: it stays set after the socket closes, until the next connection attempt.
     reports_connected: bool,
     /// `isFirstConnect`: no TCP connection was ever established.
     first_connect: bool,
@@ -130,9 +130,9 @@ pub struct ZooKeeper {
     connect_timeout: Span,
     last_send: Instant,
     last_heard: Instant,
-    /// When a server was last heard of on a confirmed connection.
+    /// Time of the last message on a confirmed connection.
     confirmed_at: Instant,
-    /// When the send thread wants to ping.
+    /// Time of the next ping.
     ping_at: Instant,
     wake: Option<(TimerId, Instant)>,
     outgoing: VecDeque<Packet>,
@@ -143,7 +143,7 @@ pub struct ZooKeeper {
 }
 
 impl ZooKeeper {
-    /// A handle that does nothing yet. `handle` tells it from other handles of the same process.
+    /// Creates an unstarted handle. `handle` distinguishes it from other handles of the same process.
     pub fn new(handle: u32, spec: ZkClientSpec) -> Self {
         let connect_timeout = spec.session_timeout / spec.servers.len().max(1) as u64;
         Self {
@@ -182,7 +182,7 @@ impl ZooKeeper {
         self.begin(ctx, hosts);
     }
 
-    /// The same where the outcome of the shuffle is given: the servers are tried in the order of the connect string.
+    /// Like [`Self::start`], but tries the servers in connect string order instead of shuffling them.
     ///
     /// # Panics
     /// If the connect string is empty.
@@ -197,7 +197,7 @@ impl ZooKeeper {
         self.prepare_dial(ctx);
     }
 
-    /// The session, 0 until a server has confirmed one.
+    /// Returns the session id, or 0 until a server has confirmed one.
     pub fn session(&self) -> SessionId {
         self.session
     }
@@ -213,22 +213,22 @@ impl ZooKeeper {
         self.state != State::Closed
     }
 
-    /// Whether this is the handle's connection.
+    /// Returns whether `conn` is the handle's connection.
     pub fn owns(&self, conn: ConnId) -> bool {
         self.conn() == Some(conn)
     }
 
-    /// The handle's number.
+    /// Returns the handle's number.
     pub fn handle(&self) -> u32 {
         self.handle
     }
 
-    /// Issues an operation. While there is no connection it waits for the next attempt and shares its fate.
+    /// Issues an operation. Without a connection it is queued, and fails if the next connection attempt fails.
     pub fn submit(&mut self, ctx: &mut Ctx<'_>, op: Op, out: &mut Vec<ZkClientEvent>) -> ZkRequestId {
         self.next_request += 1;
         let request = ZkRequestId(self.next_request);
         if self.state == State::Closed {
-            // `queuePacket`: a dead handle answers at once.
+            // `queuePacket`: a dead handle fails the operation immediately.
             out.push(failed(request, ZkError::SessionExpired));
             return request;
         }
@@ -237,8 +237,8 @@ impl ZooKeeper {
         request
     }
 
-    /// Ends the session: `closeSession` is sent behind what is queued, and the handle closes with its answer or with the
-    /// connection.
+    /// Closes the session: sends `closeSession` after the queued operations. The handle closes on the response or when
+    /// the connection is lost.
     pub fn close(&mut self, ctx: &mut Ctx<'_>, out: &mut Vec<ZkClientEvent>) {
         if self.state == State::Closed || self.closing {
             return;
@@ -247,7 +247,7 @@ impl ZooKeeper {
         self.submit(ctx, Op::CloseSession, out);
     }
 
-    /// Gives the handle up without a word to the server: what is outstanding ends with [`ZkError::SessionExpired`].
+    /// Discards the handle without notifying the server. Outstanding operations fail with [`ZkError::SessionExpired`].
     pub fn abandon(&mut self, ctx: &mut Ctx<'_>, out: &mut Vec<ZkClientEvent>) {
         self.drop_socket(ctx);
         self.state = State::Closed;
@@ -255,7 +255,7 @@ impl ZooKeeper {
         self.fail_outstanding(out);
     }
 
-    /// The dialled connection is established: `primeConnection`.
+    /// Handles the established TCP connection (`primeConnection`).
     pub fn on_opened(&mut self, ctx: &mut Ctx<'_>, opened: ConnId) {
         let State::Dialling { conn } = self.state else { return };
         if conn != opened {
@@ -277,7 +277,7 @@ impl ZooKeeper {
         self.arm(ctx);
     }
 
-    /// A message arrived on the handle's connection.
+    /// Handles a message on the handle's connection.
     pub fn on_message(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -299,7 +299,7 @@ impl ZooKeeper {
                     out.push(ZkClientEvent::Watch { path, kind });
                 }
             }
-            // Pongs count as heard and carry nothing else; what a client says is no business of a client.
+            // Pongs only count as contact, and client-to-server messages are ignored.
             ClientMessage::Pong
             | ClientMessage::Ping
             | ClientMessage::ConnectRequest { .. }
@@ -312,14 +312,14 @@ impl ZooKeeper {
         }
     }
 
-    /// The connection is gone or could not be made.
+    /// Handles a closed or failed connection.
     pub fn on_closed(&mut self, ctx: &mut Ctx<'_>, conn: ConnId, out: &mut Vec<ZkClientEvent>) {
         if self.owns(conn) {
             self.lose(ctx, out);
         }
     }
 
-    /// One of the handle's timers fired; timers of other handles are ignored.
+    /// Handles a timer; timers of other handles are ignored.
     pub fn on_timer(&mut self, ctx: &mut Ctx<'_>, timer: ZkClientTimer, out: &mut Vec<ZkClientEvent>) {
         if timer.handle != self.handle {
             return;
@@ -376,7 +376,7 @@ impl ZooKeeper {
         self.send_queued(ctx, conn, self.spec.socket == ClientCnxnSocket::Nio);
     }
 
-    /// The session is over; the handle dies.
+    /// Reports the session as expired and closes the handle.
     fn expire(&mut self, ctx: &mut Ctx<'_>, out: &mut Vec<ZkClientEvent>) {
         ctx.observe(Observation::ZkClient { state: ZkClientState::Expired, session: self.session });
         out.push(ZkClientEvent::Expired);
@@ -386,7 +386,7 @@ impl ZooKeeper {
         self.pause_for_cleanup(ctx, out);
     }
 
-    /// Whether the client takes its session for lost without having been told (`SendThread.run`, since 3.9.3).
+    /// Returns whether the client expires its session on its own (`SendThread.run`, since 3.9.3).
     fn has_given_up(&self, ctx: &Ctx<'_>) -> bool {
         let connected = matches!(self.state, State::Connected { .. });
         self.spec.gives_up
@@ -403,7 +403,7 @@ impl ZooKeeper {
         result: Result<OpResult, ZkError>,
         out: &mut Vec<ZkClientEvent>,
     ) {
-        // `readResponse`: an answer out of order is an IOException, which costs the connection.
+        // `readResponse`: an out-of-order response is an IOException, which closes the connection.
         let Some(pending) = self.pending.pop_front_if(|pending| pending.xid == xid) else {
             self.lose(ctx, out);
             return;
@@ -430,7 +430,7 @@ impl ZooKeeper {
         }
     }
 
-    /// One pass of `SendThread.run`: gives a silent connection up, pings an idle one, and computes the next wake-up.
+    /// One pass of `SendThread.run`: drops a silent connection, pings an idle one, and computes the next wake-up.
     fn run_send_thread(&mut self, ctx: &mut Ctx<'_>, out: &mut Vec<ZkClientEvent>) {
         let patience = match self.state {
             State::Connected { .. } => self.read_timeout,
@@ -446,8 +446,8 @@ impl ZooKeeper {
         }
         if let State::Connected { conn } = self.state {
             let idle = ctx.now - self.last_send;
-            // The second is taken off only if the thread happens to wake up that late: without traffic it wakes after half
-            // the read timeout.
+            // The second is subtracted only if the thread happens to wake up that late: without traffic it wakes after
+            // half the read timeout.
             let early = if idle > EARLY_PING { EARLY_PING } else { Span::ZERO };
             self.ping_at = self.last_send + self.read_timeout / 2 - early;
             if self.ping_at <= ctx.now || idle > MAX_SEND_PING_INTERVAL {
@@ -457,7 +457,7 @@ impl ZooKeeper {
         self.arm(ctx);
     }
 
-    /// Sees to it that the send thread wakes up in time. A timer that fires early finds nothing to do and is set again.
+    /// Schedules the send thread's next wake-up. A timer that fires early does nothing and is set again.
     fn arm(&mut self, ctx: &mut Ctx<'_>) {
         let due = match self.state {
             State::Connected { .. } => self.ping_at.min(self.last_heard + self.read_timeout),
@@ -519,7 +519,7 @@ impl ZooKeeper {
         self.pause_for_cleanup(ctx, out);
     }
 
-    /// `ClientCnxnSocketNIO.cleanup` sleeps before the operations are told; Netty's does not.
+    /// `ClientCnxnSocketNIO.cleanup` sleeps before the operations are failed; the Netty socket does not.
     fn pause_for_cleanup(&mut self, ctx: &mut Ctx<'_>, out: &mut Vec<ZkClientEvent>) {
         match (self.spec.socket, self.state) {
             (ClientCnxnSocket::Nio, _) => {
@@ -592,7 +592,7 @@ const CLEANUP_PAUSE: Span = Span::from_ms(100);
 const SPIN_DELAY: Span = Span::from_ms(1_000);
 /// `ThreadLocalRandom.nextLong(1000)` in `startConnect`.
 const RECONNECT_JITTER_MS: u64 = 1_000;
-/// `SendThread.run`: taken off the interval between pings, against races.
+/// `SendThread.run`: subtracted from the ping interval to avoid races.
 const EARLY_PING: Span = Span::from_ms(1_000);
 /// `MAX_SEND_PING_INTERVAL`.
 const MAX_SEND_PING_INTERVAL: Span = Span::from_secs(10);

@@ -1,4 +1,4 @@
-//! For tests: a ZooKeeper server that does as it is told, and a cast of processes around it.
+//! Test support: a scripted ZooKeeper server, and a process type that combines it with the process under test.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::Hash;
@@ -11,16 +11,16 @@ use crate::time::{Instant, Span};
 use crate::world::{Ctx, In, Message, Timer, ZK_CLIENT_PORT};
 use crate::zk::protocol::{ANY_VERSION, ClientMessage, CreateMode, Data, Op, OpResult, Path, Stat, WatchKind, ZkError};
 
-/// How the server treats its clients from now on.
+/// The server's current behaviour towards its clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Conduct {
-    /// As it should.
+    /// It serves requests normally.
     Serve,
-    /// It carries requests out and says nothing at all.
+    /// It applies requests but never responds.
     Mute,
     /// It closes every connection at the first bytes, as a LOOKING server does.
     HangUp,
-    /// It tells every client that knows a session that it has expired.
+    /// It reports every existing session as expired.
     Expire,
 }
 
@@ -28,9 +28,9 @@ pub(crate) enum Conduct {
 #[derive(Clone, Debug, Hash)]
 pub(crate) struct ScriptedServer {
     pub(crate) conduct: Conduct,
-    /// Everything that clients said, with the time.
+    /// Every message received from clients, with its time.
     pub(crate) heard: Vec<(Instant, ClientMessage)>,
-    /// When clients dialled.
+    /// The times at which clients connected.
     pub(crate) dialled: Vec<Instant>,
     pub(crate) nodes: BTreeMap<Path, (Data, Stat)>,
     sessions: BTreeMap<ConnId, SessionId>,
@@ -53,14 +53,14 @@ impl ScriptedServer {
         }
     }
 
-    /// Puts a node there, owned by a session (0: by none).
+    /// Creates a node owned by a session (0 for none).
     pub(crate) fn plant(&mut self, path: &str, owner: u64) {
         self.zxid += 1;
         let (czxid, ephemeral_owner) = (Zxid(self.zxid), SessionId(owner));
         self.nodes.insert(path.into(), ("".into(), Stat { czxid, ephemeral_owner, ..Stat::default() }));
     }
 
-    /// Ends a session: its nodes go.
+    /// Ends a session and deletes its ephemeral nodes.
     pub(crate) fn end(&mut self, session: SessionId) {
         self.zxid += 1;
         self.nodes.retain(|_, (_, stat)| stat.ephemeral_owner != session);
@@ -173,7 +173,7 @@ impl ScriptedServer {
     }
 }
 
-/// Where server number `process` listens.
+/// Returns the address of server number `process`.
 pub(crate) fn server_address(process: u16) -> Address {
     Address { process: ProcessId(process), port: ZK_CLIENT_PORT }
 }
@@ -187,7 +187,7 @@ pub(crate) enum Cast<P> {
 
 impl<P> Cast<P> {
     pub(crate) fn server(&mut self) -> &mut ScriptedServer {
-        let Self::Server(server) = self else { panic!("this process is no server") };
+        let Self::Server(server) = self else { panic!("this process is not a server") };
         server
     }
 

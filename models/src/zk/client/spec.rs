@@ -1,4 +1,4 @@
-//! What a client handle is made of.
+//! The configuration of a client handle.
 
 use std::sync::Arc;
 
@@ -6,20 +6,20 @@ use crate::id::Address;
 use crate::options::OptionValue;
 use crate::time::Span;
 
-/// What a handle is made of.
+/// The configuration of a client handle.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ZkClientSpec {
     /// The connect string. Never empty.
     pub servers: Arc<[Address]>,
     /// The session timeout to ask for.
     pub session_timeout: Span,
-    /// Which socket implementation.
+    /// The socket implementation.
     pub socket: ClientCnxnSocket,
-    /// Whether the client gives its session up by itself when it has not been connected for 4/3 of the session timeout: the
-    /// rule that repairs [`crate::defect::Defect::ClientNeverGivesUp`].
+    /// Whether the client expires its own session after 4/3 of the session timeout without a connection: the fix for
+    /// [`crate::defect::Defect::ClientNeverGivesUp`].
     pub gives_up: bool,
-    /// As in [`crate::zk::server::ServerSpec::thread_delay`]: how long the send thread may wait for a core before it tells of a
-    /// loss.
+    /// Maximum time the send thread waits for a core before it reports a connection loss; see
+    /// [`crate::zk::server::ServerSpec::thread_delay`].
     pub thread_delay: Span,
 }
 

@@ -11,7 +11,7 @@ use crate::random::Random;
 use crate::testing::{Harness, LATENCY};
 use crate::world::In;
 
-/// A process that is nothing but a handle. A datagram makes it submit an operation.
+/// A process that consists of just a handle. A datagram makes it submit an operation.
 #[derive(Clone, Debug)]
 struct Client {
     zk: ZooKeeper,
@@ -58,7 +58,7 @@ impl Process for Client {
 struct Stage(Harness<Cast<Client>>);
 
 impl Stage {
-    /// Servers 0, 1, ... as told, and the client behind them.
+    /// Builds servers 0, 1, ... with the given behaviours, followed by the client.
     fn new(socket: ClientCnxnSocket, conducts: &[Conduct]) -> Self {
         Self::with(socket, conducts, false)
     }
@@ -90,7 +90,7 @@ impl Stage {
         self.0.input(client, Input::Datagram { from: ProcessId(client), message });
     }
 
-    /// Takes what happened so far, with the time in ms.
+    /// Takes the events so far, with their times in ms.
     fn events(&mut self, client: u16) -> Vec<(u64, ZkClientEvent)> {
         let events = std::mem::take(&mut self.0.process_mut(client).subject_mut().events);
         events.into_iter().map(|(at, event)| (at.as_ms(), event)).collect()
@@ -115,7 +115,7 @@ fn silent_servers_cost_a_share_of_the_session_timeout_each_and_a_round_costs_a_s
     let first_round: Vec<_> = dialled[..4].iter().map(|(_, id)| *id).collect();
     for (index, pair) in dialled.windows(2).enumerate() {
         assert_eq!(pair[1].1, first_round[(index + 1) % 4], "round robin");
-        // The limit starts anew once TCP is up; then 100 ms of cleaning up and up to a second of chance.
+        // The timeout restarts once TCP is connected; then come 100 ms of cleanup and up to a second of jitter.
         let fixed = 4_500 + 100 + if (index + 1) % 4 == 0 { 1_000 } else { 0 };
         let gap = (pair[1].0 - pair[0].0).as_ms();
         assert!((fixed..=fixed + 1_001).contains(&gap), "{index}: {gap} ms");
@@ -132,7 +132,7 @@ fn an_idle_connection_is_pinged_after_half_the_read_timeout_and_dropped_after_al
     assert_eq!(pings, [6_001, 12_001, 18_001]);
     assert_eq!(stage.events(1), [(2, ZkClientEvent::Connected)]);
 
-    // The last thing heard is the pong of 18 s.
+    // The last message received is the pong at 18 s.
     stage.server(0).conduct = Conduct::Mute;
     stage.submit(1, read("/a"));
     stage.run_ms(11_001);
@@ -148,7 +148,7 @@ fn an_idle_connection_is_pinged_after_half_the_read_timeout_and_dropped_after_al
             (30_102, lost(2, ZkError::ConnectionLoss)),
             (30_102, ZkClientEvent::Disconnected)
         ],
-        "all is told after the pause"
+        "everything is reported after the pause"
     );
 }
 
@@ -160,7 +160,7 @@ fn what_is_queued_while_disconnected_shares_the_fate_of_the_next_attempt() {
     stage.submit(1, read("/a"));
     stage.run_ms(110);
     stage.submit(1, read("/b"));
-    assert!(stage.0.process(1).subject().zk.is_connected(), "Java says so until the next attempt begins");
+    assert!(stage.0.process(1).subject().zk.is_connected(), "Java reports it until the next attempt begins");
     stage.run_ms(2_200);
     let events: Vec<_> = stage.events(1).into_iter().map(|(_, event)| event).collect();
     let loss = |request| lost(request, ZkError::ConnectionLoss);
@@ -177,11 +177,11 @@ fn what_is_queued_while_disconnected_shares_the_fate_of_the_next_attempt() {
         "{events:?}"
     );
     let session = stage.0.process(1).subject().zk.session();
-    assert_eq!(session, SessionId(0x101), "the session goes on");
+    assert_eq!(session, SessionId(0x101), "the session continues");
 }
 
 #[test]
-fn only_a_server_ends_a_session_and_then_for_good() {
+fn only_a_server_ends_a_session_and_the_end_is_permanent() {
     let mut stage = Stage::new(ClientCnxnSocket::Nio, &[Conduct::Serve]);
     stage.run_ms(10);
     stage.server(0).conduct = Conduct::Mute;
@@ -201,7 +201,7 @@ fn only_a_server_ends_a_session_and_then_for_good() {
 }
 
 #[test]
-fn zookeeper_4508_a_repaired_client_gives_up_after_four_thirds_of_the_session_timeout() {
+fn zookeeper_4508_a_fixed_client_gives_up_after_four_thirds_of_the_session_timeout() {
     let expired_at = |gives_up: bool| {
         let mut stage = Stage::with(ClientCnxnSocket::Nio, &[Conduct::Serve], gives_up);
         stage.run_ms(10_000);
@@ -270,7 +270,7 @@ fn attempts_to_connect_are_spread_over_a_second_and_the_first_comes_at_once() {
     stage.run_ms(600_000);
     let dialled = stage.server(0).dialled.clone();
     assert!(dialled[0].as_ms() <= 1, "the first attempt, after {} ms", dialled[0].as_ms());
-    // 100 ms of cleaning up, and the second that a round of all servers costs.
+    // 100 ms of cleanup, plus the one-second delay after each round of servers.
     let fixed = Span::from_ms(1_100);
     let slept: Vec<u64> = dialled.windows(2).map(|pair| (pair[1] - pair[0]).saturating_sub(fixed).as_ms()).collect();
     let mean = slept.iter().sum::<u64>() / slept.len() as u64;

@@ -1,4 +1,4 @@
-//! `ZKWatchManager`: which paths this handle watches, by kind.
+//! `ZKWatchManager`: the paths that a handle watches, by watch type.
 
 use std::collections::BTreeSet;
 
@@ -24,7 +24,7 @@ impl Watching {
     }
 }
 
-/// The three tables.
+/// The data, exist and child watches.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct WatchTables {
     data: BTreeSet<Path>,
@@ -33,7 +33,7 @@ pub(super) struct WatchTables {
 }
 
 impl WatchTables {
-    /// `WatchRegistration.register`: the answer decides which table, if any.
+    /// `WatchRegistration.register`: the result decides which table gets the watch, if any.
     pub(super) fn register(&mut self, watching: Watching, result: &Result<OpResult, ZkError>) {
         match (watching, result) {
             (Watching::Exists(path) | Watching::Data(path), Ok(_)) => self.data.insert(path),
@@ -43,7 +43,7 @@ impl WatchTables {
         };
     }
 
-    /// `materialize`: takes the watches that the event uses up. False if there are none, so that nobody is told.
+    /// `materialize`: removes the watches that the event triggers. Returns false if there are none to notify.
     pub(super) fn fire(&mut self, path: &Path, kind: WatchKind) -> bool {
         match kind {
             WatchKind::Created | WatchKind::DataChanged => self.data.remove(path) | self.exist.remove(path),
@@ -52,7 +52,7 @@ impl WatchTables {
         }
     }
 
-    /// What re-arms them on a new connection, unless there are none.
+    /// Returns the message that restores the watches on a new connection, or `None` if there are none.
     pub(super) fn set_watches(&self, relative_zxid: Zxid) -> Option<ClientMessage> {
         let list = |table: &BTreeSet<Path>| table.iter().cloned().collect::<Vec<_>>();
         let any = !(self.data.is_empty() && self.exist.is_empty() && self.child.is_empty());
