@@ -1,9 +1,9 @@
-//! Tells the program which sources it was built from, for `--version` and for replay files.
+//! Embeds the version and commit, for `--version` and for replay files.
 
 use std::path::Path;
 use std::process::Command;
 
-/// What runs depend on, besides this crate.
+/// Source directories besides this crate's that affect runs.
 const CRATES: [&str; 3] = ["../models/src", "../scenarios/src", "../replay/src"];
 
 fn main() {
@@ -18,12 +18,12 @@ fn main() {
     }
 }
 
-/// The commit of the checkout, and whether its sources were changed since; nothing outside one.
+/// Returns the checkout's commit, marked if its sources have changed since; `None` outside a checkout.
 fn checked_out() -> Option<String> {
-    // A folder within somebody else's repository is no checkout of this one.
+    // A directory inside another project's repository is not a checkout of this one.
     let _own = git(&["ls-files", "--error-unmatch", "build.rs"])?;
     let commit = git(&["rev-parse", "--short=7", "HEAD"])?;
-    // Every commit and every checkout is noted there.
+    // The reflog changes with every commit and checkout.
     let log = git(&["rev-parse", "--git-path", "logs/HEAD"])?;
     if Path::new(&log).exists() {
         println!("cargo::rerun-if-changed={log}");
@@ -37,7 +37,7 @@ fn git(args: &[&str]) -> Option<String> {
     Some(String::from_utf8(output.stdout).ok()?.trim().to_owned())
 }
 
-/// The commit that `cargo package` notes.
+/// Returns the commit that `cargo package` recorded.
 fn packaged() -> Option<String> {
     let noted = std::fs::read_to_string(".cargo_vcs_info.json").ok()?;
     let commit = noted.split("\"sha1\": \"").nth(1)?.get(..7)?;

@@ -1,9 +1,9 @@
-//! A run that can be wound to any of its moments, forwards and backwards.
+//! A run that can seek to any point in time, forwards and backwards.
 //!
-//! The first pass goes through the whole run and keeps a snapshot every so many steps. When there are more snapshots than
-//! wanted, every second one is dropped and the distance doubles, so that memory stays bounded and any moment is at most one
-//! distance from a snapshot. A jump is then a clone and the steps after it. How many are wanted is bounded by their number
-//! and by their bytes.
+//! The first pass executes the whole run and takes a snapshot at a fixed step interval. When there are too many
+//! snapshots, every second one is dropped and the interval doubles. Memory thus stays bounded, and every point is at
+//! most one interval from a snapshot. A seek clones a snapshot and executes the steps after it. Snapshots are limited
+//! by both count and bytes.
 
 use std::ops::ControlFlow;
 
@@ -18,35 +18,35 @@ use crate::kernel::trace::Noted;
 use crate::report::board::Board;
 use crate::run::Run;
 
-/// What is noted of a node.
+/// A traced event of a [`Node`].
 pub type NodeNoted = Noted<<Node as Process>::Message, <Node as Process>::Timer>;
 
-/// Steps between two snapshots at first; a millisecond or two of work.
+/// Initial number of steps between snapshots: a millisecond or two of work.
 const FIRST_DISTANCE: u64 = 1 << 10;
-/// Snapshots kept at most: a five-minute run then has one every second or so, and shares most of its memory between them.
+/// Maximum number of snapshots. A five-minute run then has about one per second, and they share most of their memory.
 pub const SNAPSHOTS: usize = 512;
-/// Bytes that they may hold apart from each other, as [`Run::weight`] estimates: large deployments have fewer snapshots.
+/// Maximum unshared bytes of all snapshots, as estimated by [`Run::weight`]. Large deployments get fewer snapshots.
 const BUDGET: u64 = 512 << 20;
 
-/// A place in a run.
+/// A position in a run.
 #[derive(Clone, Debug)]
 pub struct Head {
-    /// The run up to here.
+    /// The run up to this position.
     pub run: Run,
-    /// What its observations came to.
+    /// The cluster state derived from its observations.
     pub board: Board,
-    /// How many steps lie behind: events, and what the run itself did.
+    /// Number of steps so far: events and the run's own actions.
     pub steps: u64,
 }
 
 impl Head {
-    /// The beginning of a run.
+    /// Creates a position at the start of a run.
     pub fn new(run: Run) -> Self {
         let board = Board::new(run.deployment().clone());
         Self { run, board, steps: 0 }
     }
 
-    /// Runs up to a moment, or to the end if that comes first.
+    /// Runs up to `until`, or to the end if that comes first.
     pub fn advance_to(
         &mut self,
         until: Instant,
@@ -66,7 +66,7 @@ impl Head {
         }
     }
 
-    /// Takes one step if it is due at `limit`, and shows it. Otherwise stands at `limit`.
+    /// Takes one step if it is due by `limit`, and returns whether it did. Otherwise advances time to `limit`.
     fn step(&mut self, limit: Instant, seen: &mut impl FnMut(&Observed)) -> bool {
         let Self { run, board, steps } = self;
         let mut both = |observed: &Observed| {
@@ -79,7 +79,7 @@ impl Head {
     }
 }
 
-/// A run that can be wound.
+/// A seekable run.
 #[derive(Clone, Debug)]
 pub struct Tape {
     snapshots: Vec<Head>,
@@ -90,13 +90,13 @@ pub struct Tape {
 }
 
 impl Tape {
-    /// Runs to the end, keeping at most `most` snapshots, and no more than [`Tape::room`]. The head is then at the beginning.
-    /// Checkpoints are shown as they pass.
+    /// Runs to the end, keeping at most `most` snapshots and no more than [`Tape::room`], and passing each checkpoint
+    /// to `on_checkpoint`. The head is then at the start.
     ///
     /// # Panics
     /// If `most` is less than 2.
     pub fn record(run: Run, most: usize, on_checkpoint: &mut dyn FnMut(Checkpoint)) -> Self {
-        assert!(most >= 2, "without snapshots there is no way back");
+        assert!(most >= 2, "seeking needs at least two snapshots");
         let most = most.min(Self::room(&run));
         let mut head = Head::new(run);
         let mut snapshots = vec![head.clone()];
@@ -125,32 +125,32 @@ impl Tape {
         Self { head: snapshots[0].clone(), snapshots, distance, end, steps }
     }
 
-    /// How many snapshots of a run may be kept, at least 2: as many as fit into half a gibibyte.
+    /// Returns the number of snapshots of `run` that fit in 512 MiB, at least 2.
     pub fn room(run: &Run) -> usize {
         usize::try_from(BUDGET / run.weight()).map_or(usize::MAX, |room| room.max(2))
     }
 
-    /// Where it stands.
+    /// Returns the current position.
     pub fn head(&self) -> &Head {
         &self.head
     }
 
-    /// When the run ends.
+    /// Returns the end time of the run.
     pub fn end(&self) -> Instant {
         self.end
     }
 
-    /// Steps of the whole run.
+    /// Returns the number of steps in the whole run.
     pub fn steps(&self) -> u64 {
         self.steps
     }
 
-    /// Snapshots kept, and steps between two of them.
+    /// Returns the number of snapshots, and the steps between two of them.
     pub fn density(&self) -> (usize, u64) {
         (self.snapshots.len(), self.distance)
     }
 
-    /// Winds to a moment: all that happens up to it has happened.
+    /// Seeks to just after all events up to `at`.
     pub fn wind_to(&mut self, at: Instant) {
         let nearest = self.snapshots.partition_point(|kept| kept.run.now() <= at).saturating_sub(1);
         let is_ahead = self.head.run.now() <= at && self.head.steps >= self.snapshots[nearest].steps;
@@ -160,7 +160,7 @@ impl Tape {
         while self.head.step(at, &mut |_| {}) {}
     }
 
-    /// Winds to a place: exactly so many steps lie behind, or all.
+    /// Seeks to just after the given number of steps, or to the end.
     pub fn wind_to_step(&mut self, steps: u64) {
         let nearest = self.snapshot_before(steps);
         if self.head.steps > steps || self.head.steps < self.snapshots[nearest].steps {
@@ -169,13 +169,13 @@ impl Tape {
         while self.head.steps < steps && self.head.step(Instant::MAX, &mut |_| {}) {}
     }
 
-    /// The last snapshot with at most so many steps behind it.
+    /// Returns the index of the last snapshot at or before `steps`.
     fn snapshot_before(&self, steps: u64) -> usize {
         self.snapshots.partition_point(|kept| kept.steps <= steps).saturating_sub(1)
     }
 
-    /// Goes on until something happens that `wanted` wants, and returns what happened on the last step; nothing if the run
-    /// ends before.
+    /// Advances to the next step with an event that matches `wanted`, and returns that step's events; `None` if the run
+    /// ends first.
     pub fn forward(&mut self, wanted: impl Fn(&NodeNoted) -> bool) -> Option<Vec<NodeNoted>> {
         self.head.run.simulation_mut().start_trace();
         let mut found = None;
@@ -187,8 +187,8 @@ impl Tape {
         found
     }
 
-    /// Goes back to just after the last earlier step on which something happened that `wanted` wants, and returns what
-    /// happened on it; nothing, and the head stays, if there is none.
+    /// Seeks back to just after the last earlier step with an event that matches `wanted`, and returns that step's
+    /// events. Returns `None` without moving if there is none.
     pub fn back(&mut self, wanted: impl Fn(&NodeNoted) -> bool) -> Option<Vec<NodeNoted>> {
         let mut last = self.head.steps.saturating_sub(1);
         while last > 0 {
@@ -211,7 +211,7 @@ impl Tape {
         None
     }
 
-    /// What happens next: the first `most` things that `wanted` wants, without moving.
+    /// Returns the next `most` events that match `wanted`, without moving.
     pub fn ahead(&self, most: usize, wanted: impl Fn(&NodeNoted) -> bool) -> Vec<NodeNoted> {
         let mut head = self.head.clone();
         head.run.simulation_mut().start_trace();

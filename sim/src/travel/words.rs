@@ -1,4 +1,4 @@
-//! What happened, in a line.
+//! Formats traced events as single lines.
 
 use std::fmt::Debug;
 
@@ -10,15 +10,15 @@ use crate::kernel::trace::{Noted, What};
 use crate::report::plain::{plain, spaced};
 use crate::run::Run;
 
-/// Longer texts are cut: some messages carry a whole cluster's metadata.
+/// Maximum line length. Some messages carry a whole cluster's metadata.
 const LONGEST: usize = 240;
 
-/// Who is who.
+/// Resolves process names and connection peers.
 pub trait Names {
-    /// What a process is called.
+    /// Returns the name of a process.
     fn process(&self, process: ProcessId) -> String;
 
-    /// Who is at the other end of a connection that `process` knows by this id, if it still stands.
+    /// Returns the peer of `process` on a connection, if it is still open.
     fn peer(&self, process: ProcessId, conn: ConnId) -> Option<ProcessId>;
 }
 
@@ -32,7 +32,7 @@ impl Names for Run {
     }
 }
 
-/// What happened to a process, after its name: `<-` came to it, `->` is what it asked for, `!` could be seen of it.
+/// Formats an event after the name of its process: `<-` is an input, `->` an effect, and `!` an observation.
 pub fn noted<M: Debug, T: Debug>(noted: &Noted<M, T>, names: &impl Names) -> String {
     let name = names.process(noted.process);
     let peer = |conn: &ConnId| {
@@ -42,29 +42,29 @@ pub fn noted<M: Debug, T: Debug>(noted: &Noted<M, T>, names: &impl Names) -> Str
     shortened(match &noted.what {
         What::Input(input) => format!("{name} <- {}", came(input, names, peer)),
         What::Effect(effect) => format!("{name} -> {}", asked(effect, names, peer)),
-        // Faults and monitors are observed at no process in particular.
+        // Observations of faults and scrapers belong to no particular process.
         What::Observed(what) => format!("{name} !  {}", observation(what)),
     })
 }
 
-/// What a message is called, without its particulars: `LeaderAndIsr request`.
+/// Returns the name of a message without its fields: `LeaderAndIsr request`.
 pub fn message(message: &impl Debug) -> String {
     let text = plain(message);
     let is_name = |word: &&str| word.starts_with(|c: char| c.is_alphabetic()) && !word.contains(['=', '{', '[']);
     text.split(' ').take_while(is_name).collect::<Vec<_>>().join(" ")
 }
 
-/// What came to a process, in a few words without its particulars.
+/// Describes an input briefly, without its fields.
 pub fn trigger<M: Debug, T: Debug>(input: &Input<M, T>) -> String {
     match input {
         Input::Message { message, .. } | Input::Datagram { message, .. } => self::message(message),
         Input::Start => "starts".to_owned(),
         Input::Terminate => "SIGTERM".to_owned(),
-        Input::Accepted { .. } => "a new connection".to_owned(),
+        Input::Accepted { .. } => "connection accepted".to_owned(),
         Input::Opened { .. } => "connected".to_owned(),
-        Input::Closed { reason, .. } => format!("a connection is gone, {}", spaced(&plain(reason), ' ')),
+        Input::Closed { reason, .. } => format!("connection closed, {}", spaced(&plain(reason), ' ')),
         Input::Timer { timer, .. } => format!("timer: {}", alarm(timer)),
-        Input::Disk { .. } => "the disk is done".to_owned(),
+        Input::Disk { .. } => "disk operation completed".to_owned(),
     }
 }
 
@@ -75,7 +75,7 @@ fn came<M: Debug, T: Debug>(input: &Input<M, T>, names: &impl Names, peer: impl 
         Input::Accepted { port, peer, .. } => format!("{} connects to port {port}", names.process(*peer)),
         Input::Opened { conn } => format!("connected to {}", peer(conn)),
         Input::Message { conn, message } => format!("{}: {}", peer(conn), plain(message)),
-        Input::Closed { conn, reason } => format!("{}: connection gone, {}", peer(conn), spaced(&plain(reason), ' ')),
+        Input::Closed { conn, reason } => format!("{}: connection closed, {}", peer(conn), spaced(&plain(reason), ' ')),
         Input::Datagram { from, message } => format!("{}: {}", names.process(*from), plain(message)),
         Input::Timer { timer, .. } => format!("timer: {}", alarm(timer)),
         Input::Disk { result: Ok(()), .. } => "disk: done".to_owned(),
@@ -87,7 +87,7 @@ fn asked<M: Debug, T: Debug>(effect: &Effect<M, T>, names: &impl Names, peer: im
     match effect {
         Effect::Listen(port) => format!("listen on port {port}"),
         Effect::Unlisten(port) => format!("refuse port {port}"),
-        Effect::Connect { to, .. } => format!("dial {}, port {}", names.process(to.process), to.port),
+        Effect::Connect { to, .. } => format!("connect to {}, port {}", names.process(to.process), to.port),
         Effect::Send { conn, message } => format!("{}: {}", peer(conn), plain(message)),
         Effect::Close(conn) => format!("close the connection to {}", peer(conn)),
         Effect::SendDatagram { to, message } => format!("{}: {}", names.process(*to), plain(message)),
@@ -100,16 +100,16 @@ fn asked<M: Debug, T: Debug>(effect: &Effect<M, T>, names: &impl Names, peer: im
     }
 }
 
-/// What a timer is for: `Kafka(Replica(IsrExpiration))` is `replica isr expiration`.
+/// Names a timer: `Kafka(Replica(IsrExpiration))` becomes `replica isr expiration`.
 fn alarm(timer: &impl Debug) -> String {
     let text = plain(timer);
     let words = text.split(['(', ' ', ')', '{', '}', ',']).filter(|word| !word.is_empty());
-    // `kind=Backoff` is a backoff.
+    // Of `kind=Backoff`, keep only the value.
     let words = words.map(|word| spaced(word.rsplit('=').next().unwrap_or(word), ' '));
     words.collect::<Vec<_>>().join(" ")
 }
 
-/// An observation as `kind field=value ...`, with the kind as in JSON.
+/// Formats an observation as `kind field=value ...`, with the kind as in JSON.
 pub fn observation(what: &Observation) -> String {
     let text = plain(what);
     let (kind, fields) = text.split_at(text.find(' ').unwrap_or(text.len()));
