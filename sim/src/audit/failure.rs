@@ -13,7 +13,8 @@ use scenarios::wan::CUT_AT;
 use scenarios::workload::ClientGroup;
 use serde::Serialize;
 
-/// A failure lasts this much longer than the goal's longest outage, so that merely outlasting it does not meet the goal.
+/// A failure lasts this much longer than the goal's longest outage, so that merely outlasting it does not meet the
+/// goal.
 const MARGIN: Span = Span::from_secs(30);
 /// Extra one-way latency of a slow site.
 const SLOW: Span = Span::from_ms(300);

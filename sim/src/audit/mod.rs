@@ -1,6 +1,7 @@
 //! The audit of a cluster: its standard failures over several seeds, and the smallest changes that meet a goal.
 //!
-//! [`failure`] derives the failures from the topology, [`change`] proposes changes for a cause, and [`search`] simulates them.
+//! [`failure`] derives the failures from the topology, [`change`] proposes changes for a cause, and [`search`]
+//! simulates them.
 
 pub mod change;
 pub mod failure;

@@ -66,7 +66,8 @@ pub enum Command {
     Replay(ReplayArgs),
     /// Write a run as one HTML file: verdict, topology, swimlanes, charts and timeline.
     ///
-    /// Exit status: 0 PASS or DEGRADED, 1 FAIL (the file is still written; see `--exit-zero`), 2 bad input, 3 internal error.
+    /// Exit status: 0 PASS or DEGRADED, 1 FAIL (the file is still written; see `--exit-zero`), 2 bad input, 3 internal
+    /// error.
     Report(ReportArgs),
     /// Explain a failed or degraded run: its cause, the path of one affected record, and the faults that it needs.
     Explain(ExplainArgs),
@@ -87,7 +88,8 @@ pub enum Command {
     Survey(SurveyArgs),
     /// Tabulate write outage, lost records and recovery for each network partition or site failure, by duration.
     Outcomes(OutcomesArgs),
-    /// Run two scenarios, or the values of a setting (`--vary`), on the same seeds, and compare outage, losses and causes.
+    /// Run two scenarios, or the values of a setting (`--vary`), on the same seeds, and compare outage, losses and
+    /// causes.
     Compare(CompareArgs),
     /// Compare disaster recovery strategies: RTO, RPO, lost records, failback and running cost.
     Dr(DrArgs),
@@ -154,7 +156,8 @@ pub struct RunFlags {
     /// Write a replay file even if the run passes. A failing run always writes one.
     #[arg(long, value_name = "FILE")]
     pub record: Option<PathBuf>,
-    /// Write the result in six parts: scenario, steps, expected, observed, cause, remedy. As JSON if the name ends in `.json`.
+    /// Write the result in six parts: scenario, steps, expected, observed, cause, remedy. As JSON if the name ends in
+    /// `.json`.
     #[arg(long, value_name = "FILE", conflicts_with = "check_determinism")]
     pub result: Option<PathBuf>,
     /// Write the result of a Chaos Toolkit experiment as a journal for `chaos report`. Like Chaos Toolkit, the run

@@ -33,7 +33,8 @@ const PARTITIONS_PER_BROKER: usize = 2;
 /// Arguments of `sim audit`.
 #[derive(Debug, Args)]
 pub struct AuditArgs {
-    /// A built-in scenario or a scenario file. Its cluster and clients are audited; its faults and expectations are not used.
+    /// A built-in scenario or a scenario file. Its cluster and clients are audited; its faults and expectations are not
+    /// used.
     #[arg(required_unless_present_any = ["cluster", "server_properties"])]
     pub scenario: Option<String>,
     /// Seeds `A..B` for each failure, B excluded.

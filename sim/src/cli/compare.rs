@@ -27,8 +27,8 @@ pub struct CompareArgs {
     pub first: Option<String>,
     /// A second scenario, whose cluster and clients are compared with the first. Not needed with `--vary`.
     pub second: Option<String>,
-    /// Run one variant for each value of a setting, such as `--vary min.insync.replicas=1,2,3`. Takes the keys of `--set`.
-    /// If repeated, every combination runs.
+    /// Run one variant for each value of a setting, such as `--vary min.insync.replicas=1,2,3`. Takes the keys of
+    /// `--set`. If repeated, every combination runs.
     #[arg(long, value_name = "KEY=A,B,C", value_parser = Varied::parse, help_heading = set::HEADING)]
     pub vary: Vec<Varied>,
     /// Kafka release of the first scenario, with its defaults, or `fixed` for no known bugs.

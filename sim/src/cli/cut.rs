@@ -16,15 +16,15 @@ const HEADING: &str = "Site failure";
 /// Flags that replace the faults of a scenario with one partition or site failure.
 #[derive(Clone, Debug, Default, Args)]
 pub struct CutArgs {
-    /// Replace the scenario's faults with a network partition of this duration, such as `40s` or `forever`, starting 10 s
-    /// after the warm-up. Without `--cut-site`, every site is partitioned from every other.
+    /// Replace the scenario's faults with a network partition of this duration, such as `40s` or `forever`, starting 10
+    /// s after the warm-up. Without `--cut-site`, every site is partitioned from every other.
     #[arg(long, value_name = "SPAN", help_heading = HEADING)]
     pub cut: Option<String>,
     /// Affect only this site (data centre or availability zone); the others still reach each other.
     #[arg(long, value_name = "SITE", requires = "cut", help_heading = HEADING)]
     pub cut_site: Option<String>,
-    /// Failure mode of `--cut-site`: it is partitioned (the default), it loses power, its outgoing packets are dropped, or its
-    /// packets take 500 ms longer.
+    /// Failure mode of `--cut-site`: it is partitioned (the default), it loses power, its outgoing packets are dropped,
+    /// or its packets take 500 ms longer.
     #[arg(long, value_name = "KIND", requires = "cut_site", value_parser = kind(), help_heading = HEADING)]
     pub cut_kind: Option<SiteFailure>,
     /// Affect only the link between `--cut-site` and this site: a partial partition.

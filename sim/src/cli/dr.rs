@@ -51,8 +51,8 @@ pub struct DrArgs {
     /// Time to provision a new cluster for a restore from backup.
     #[arg(long, value_name = "A..B", default_value = "20m..1h", value_parser = range)]
     pub provision: (Span, Span),
-    /// Time from the failover (without one, from the disaster) until the lost site returns. Real sites take longer, which
-    /// leaves more records to reconcile.
+    /// Time from the failover (without one, from the disaster) until the lost site returns. Real sites take longer,
+    /// which leaves more records to reconcile.
     #[arg(long, value_name = "A..B", default_value = "5m..15m", value_parser = range)]
     pub returns: (Span, Span),
     /// Interval between backups.

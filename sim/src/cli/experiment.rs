@@ -29,8 +29,9 @@ pub struct OntoArgs {
     /// Map a name, address or label in the experiment to a process, host, site or role of the cluster, or to `nobody`.
     #[arg(long, value_name = "NAME=WHO", value_parser = pair, help_heading = "Experiments of other tools")]
     pub target: Vec<(String, String)>,
-    /// Override a setting, such as `--set min.insync.replicas=2` or `--set acks=1`. Repeatable; `sim scenarios settings` lists
-    /// the keys. With an experiment of another tool, a name without a dot sets a variable: `--set LATENCY=100ms`, `--set 1=start`.
+    /// Override a setting, such as `--set min.insync.replicas=2` or `--set acks=1`. Repeatable; `sim scenarios
+    /// settings` lists the keys. With an experiment of another tool, a name without a dot sets a variable: `--set
+    /// LATENCY=100ms`, `--set 1=start`.
     #[arg(long, value_name = "KEY=VALUE", value_parser = super::set::pair, help_heading = super::set::HEADING)]
     pub set: Vec<(String, String)>,
 }

@@ -20,8 +20,8 @@ type Pair = (String, String);
 /// `--set` for commands that take a scenario but no cluster files.
 #[derive(Clone, Debug, Default, Args)]
 pub struct SetArgs {
-    /// Override a setting, such as `--set min.insync.replicas=2` or `--set acks=1`. Repeatable; `sim scenarios settings` lists
-    /// the keys.
+    /// Override a setting, such as `--set min.insync.replicas=2` or `--set acks=1`. Repeatable; `sim scenarios
+    /// settings` lists the keys.
     #[arg(long, value_name = "KEY=VALUE", value_parser = pair, help_heading = HEADING)]
     pub set: Vec<(String, String)>,
 }
@@ -109,7 +109,8 @@ impl ClusterArgs {
         let source = named.unwrap_or(default);
         let has_source =
             !is_experiment && !self.has_files() && before.others.is_empty() && source != input::STANDARD_INPUT;
-        // Unlike `--set kafka.version`, the flag also brings the release's defaults, which takes the scenario's source text.
+        // Unlike `--set kafka.version`, the flag also brings the release's defaults, which takes the scenario's source
+        // text.
         if let Some(release) = self.kafka_version.filter(|_| has_source && before.cluster.has_kafka()) {
             let scenario = input::scenario_in_release(source, &before.name, &release.to_string())
                 .map_err(|why| Failure::Input(format!("--kafka-version {release}: {why}")))?;

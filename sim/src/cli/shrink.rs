@@ -54,7 +54,8 @@ pub struct ShrinkArgs {
     /// Require the same violation message (ignoring numbers), not just the same invariant.
     #[arg(long)]
     pub same_signature: bool,
-    /// Accept any cause for a failed expectation on loss or outage, and lower the replication factor, min ISR and `acks` too.
+    /// Accept any cause for a failed expectation on loss or outage, and lower the replication factor, min ISR and
+    /// `acks` too.
     #[arg(long)]
     pub any_cause: bool,
     /// Output replay file; the scenario is written next to it as `*.yaml`. Default: `*.min.flt` next to the input.

@@ -11,8 +11,8 @@ use super::witness::Witness;
 /// Restore rate from the object store into a new cluster, in bytes per second.
 const RESTORES_PER_SECOND: u64 = 100_000_000;
 
-/// Returns the results for one cluster with backups. `alive` holds those of the simulated cluster, which apply unless the
-/// disaster calls for a restore.
+/// Returns the results for one cluster with backups. `alive` holds those of the simulated cluster, which apply unless
+/// the disaster calls for a restore.
 pub(super) fn figures(
     alive: Figures,
     witness: &Witness,

@@ -5,8 +5,8 @@ use models::time::Span;
 /// Results of one disaster.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Figures {
-    /// RTO: time from the disaster until every partition accepts writes from some producer and keeps doing so. `None` if a
-    /// partition had not recovered when the run ended.
+    /// RTO: time from the disaster until every partition accepts writes from some producer and keeps doing so. `None`
+    /// if a partition had not recovered when the run ended.
     pub rto: Option<Span>,
     /// RPO: age, at the disaster, of the oldest acknowledged record that is missing where service continues.
     pub rpo: Span,
@@ -20,8 +20,8 @@ pub struct Figures {
     pub again: u64,
     /// Surviving records that no consumer read.
     pub skipped: u64,
-    /// Records to reconcile: those in some but not all clusters when the lost site returns, or at the end of a run without
-    /// failback.
+    /// Records to reconcile: those in some but not all clusters when the lost site returns, or at the end of a run
+    /// without failback.
     pub apart: u64,
     /// Results of the failback, if there was one.
     pub back: Option<WayBack>,
@@ -36,10 +36,11 @@ pub struct Figures {
 /// Results of the failback: after the lost site returns, mirrors copy what was written meanwhile and clients move back.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct WayBack {
-    /// Time from when mirrors could start until the last record written during the outage had arrived; `None` if none did.
+    /// Time from when mirrors could start until the last record written during the outage had arrived; `None` if none
+    /// did.
     pub copied: Option<Span>,
-    /// Time from the start of the planned move until every partition accepts writes again. `None` if no client moves, or if a
-    /// partition had not recovered when the run ended.
+    /// Time from the start of the planned move until every partition accepts writes again. `None` if no client moves,
+    /// or if a partition had not recovered when the run ended.
     pub rto: Option<Span>,
     /// Records that are still in only some of the clusters.
     pub left: u64,

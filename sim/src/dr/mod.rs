@@ -1,8 +1,8 @@
 //! Disaster recovery: RTO, RPO, lost records and failback of each strategy.
 //!
 //! [`strategy`] maps strategies to scenarios, [`disaster`] lists the disasters, and `course` schedules one with the
-//! operator's response. `recovery` derives the RTO from the run's impact, `witness` follows records across clusters, and
-//! [`figures`] holds the results.
+//! operator's response. `recovery` derives the RTO from the run's impact, `witness` follows records across clusters,
+//! and [`figures`] holds the results.
 
 mod backup;
 mod course;
@@ -28,8 +28,8 @@ use self::witness::Witness;
 use crate::kernel::Observer;
 use crate::run::Run;
 
-/// Runs a scenario through each of the disasters and returns the results in the same order. The time before the disaster is
-/// simulated once for all of them.
+/// Runs a scenario through each of the disasters and returns the results in the same order. The time before the
+/// disaster is simulated once for all of them.
 ///
 /// # Errors
 /// The scenario does not support this strategy; the text says what it lacks.

@@ -1,7 +1,7 @@
 //! Recovery time (RTO), derived from the write stalls and client downtime of a run's [`Impact`].
 //!
-//! The impact reports the worst producer. Service is restored earlier: as soon as every partition accepts writes from some
-//! producer, in any cluster.
+//! The impact reports the worst producer. Service is restored earlier: as soon as every partition accepts writes from
+//! some producer, in any cluster.
 
 use std::collections::BTreeMap;
 
@@ -29,8 +29,8 @@ pub(super) struct Outages {
 }
 
 impl Outages {
-    /// Finds the outages of a run that ended at `end`. `started` has the first start of each producer that ever ran, and
-    /// `pause` is the time between two sends of one producer to one partition.
+    /// Finds the outages of a run that ended at `end`. `started` has the first start of each producer that ever ran,
+    /// and `pause` is the time between two sends of one producer to one partition.
     pub(super) fn new(impact: &Impact, started: &BTreeMap<ProcessId, Instant>, pause: Span, end: Instant) -> Self {
         let down = impact.client_downtime.iter().filter(|period| started.contains_key(&period.client));
         let not_started = started.values().map(|at| (Instant::ZERO, *at));

@@ -1,7 +1,7 @@
 //! Follows each record across clusters: whether it was acknowledged, mirrored and read, and where it survives.
 //!
-//! The [`Impact`] counts losses within one cluster. After a disaster, what matters is whether a record is present in the
-//! cluster where service continues.
+//! The [`Impact`] counts losses within one cluster. After a disaster, what matters is whether a record is present in
+//! the cluster where service continues.
 
 use std::collections::{BTreeMap, BTreeSet};
 

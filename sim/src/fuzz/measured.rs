@@ -16,7 +16,8 @@ use crate::kernel::Observer;
 use crate::report::answer::{Answer, Metrics};
 use crate::run::Finished;
 
-/// Adds [`Metrics`] to the results of another runner, if `enabled`. Measuring costs time, which a search for violations can save.
+/// Adds [`Metrics`] to the results of another runner, if `enabled`. Measuring costs time, which a search for violations
+/// can save.
 #[derive(Clone, Copy, Debug)]
 pub struct Measured<R> {
     /// The runner.

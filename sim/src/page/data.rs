@@ -1,5 +1,5 @@
-//! Data of the page, as its scripts read it (`page.d.ts` declares the same types). Times are seconds from the end of the
-//! warm-up.
+//! Data of the page, as its scripts read it (`page.d.ts` declares the same types). Times are seconds from the end of
+//! the warm-up.
 
 use models::time::{Instant, Span};
 use serde::Serialize;

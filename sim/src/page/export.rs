@@ -7,8 +7,8 @@ use serde_json::{Value, json};
 use super::data::Page;
 pub use super::openmetrics::OpenMetrics;
 
-/// Renders the run in Chrome's JSON trace format, which <https://ui.perfetto.dev> opens. Sites become trace processes and
-/// processes become threads. Times count from the start of the run.
+/// Renders the run in Chrome's JSON trace format, which <https://ui.perfetto.dev> opens. Sites become trace processes
+/// and processes become threads. Times count from the start of the run.
 pub fn trace(page: &Page) -> String {
     let us = |at: f64| ((at - page.from) * 1e6).round() as i64;
     let mut sites: Vec<&str> = page.lanes.iter().map(|lane| lane.site.as_str()).collect();
@@ -48,8 +48,8 @@ pub fn trace(page: &Page) -> String {
     format!("{}\n", json!({"displayTimeUnit": "ms", "traceEvents": events}))
 }
 
-/// Renders every curve as rows of `seconds,plot,curve,value`, in seconds from the end of the warm-up. Missing samples have
-/// no row.
+/// Renders every curve as rows of `seconds,plot,curve,value`, in seconds from the end of the warm-up. Missing samples
+/// have no row.
 pub fn csv(page: &Page) -> String {
     let mut out = String::from("seconds,plot,curve,value\n");
     for plot in &page.plots {

@@ -1,6 +1,7 @@
 //! Metrics of KRaft controllers, derived from the metadata records that each has committed.
 //!
-//! Like Kafka's `ControllerMetadataMetricsPublisher`, every controller reports its own view, whether it is active or not.
+//! Like Kafka's `ControllerMetadataMetricsPublisher`, every controller reports its own view, whether it is active or
+//! not.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -1,8 +1,8 @@
 //! HTML report of a run, as one self-contained file.
 //!
-//! [`Collector`] observes a run and builds a [`Page`]. [`html`] embeds that as JSON next to the scripts that draw it. Names
-//! chosen by users reach the page as JSON strings and the DOM as text nodes, never as markup. [`export`] writes the same
-//! data for other tools, and [`sheet`] is the report of many runs.
+//! [`Collector`] observes a run and builds a [`Page`]. [`html`] embeds that as JSON next to the scripts that draw it.
+//! Names chosen by users reach the page as JSON strings and the DOM as text nodes, never as markup. [`export`] writes
+//! the same data for other tools, and [`sheet`] is the report of many runs.
 
 mod collector;
 mod data;

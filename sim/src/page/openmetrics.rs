@@ -13,7 +13,8 @@ use super::kraft_metrics::KraftMetrics;
 use super::latency::Latencies;
 use crate::kernel::Observer;
 
-/// An unchanged value is repeated at this interval, because Prometheus drops a series five minutes after its last sample.
+/// An unchanged value is repeated at this interval, because Prometheus drops a series five minutes after its last
+/// sample.
 const SCRAPE_INTERVAL: Span = Span::from_secs(15);
 
 /// Changes of one gauge of one process.
@@ -88,7 +89,8 @@ impl Observer for OpenMetrics {
             Observation::Up => record(self.up.entry(seen.process).or_default(), seen.at, 1),
             Observation::Down { .. } => {
                 record(self.up.entry(seen.process).or_default(), seen.at, 0);
-                // The format has no staleness marker. Left at its last value, a dead controller would still count as active.
+                // The format has no staleness marker. Left at its last value, a dead controller would still count as
+                // active.
                 let own = self.gauges.values_mut().filter_map(|series| series.get_mut(&seen.process));
                 own.for_each(|samples| record(samples, seen.at, 0));
             }

@@ -12,8 +12,8 @@ use super::Command;
 pub struct Sheet {
     /// Page heading.
     pub title: String,
-    /// Summary: a headline, then any further lines. A leading `PASS`, `DEGRADED` or `FAIL` becomes a green, amber or red
-    /// badge and colours the header.
+    /// Summary: a headline, then any further lines. A leading `PASS`, `DEGRADED` or `FAIL` becomes a green, amber or
+    /// red badge and colours the header.
     pub verdict: String,
     /// Colour of a header whose verdict has no status word: green if true, otherwise red.
     pub clean: bool,

@@ -107,7 +107,8 @@ impl Effects<'_> {
             );
         }
         let longest = impact.worst_stall().map_or(Span::ZERO, |stall| stall.duration());
-        // Producers share a line if they lost equally many partitions, for a similar time and on the same side of the threshold.
+        // Producers share a line if they lost equally many partitions, for a similar time and on the same side of the
+        // threshold.
         let mut alike: BTreeMap<_, (Vec<ProcessId>, Span)> = BTreeMap::new();
         for (producer, Stalled { partitions: count, longest: worst, .. }) in by_producer(&impact.write_stalls) {
             let cluster = self.deployment.process(producer).map(|process| process.cluster).unwrap_or_default();

@@ -14,8 +14,8 @@ use scenarios::{Scenario, Seeds};
 use crate::cli::bridge::judge;
 use crate::run::Run;
 
-/// Start-ups to try for each broker of the cluster. If all brokers are equally likely to become the controller, one seed in
-/// 20,000 finds no match.
+/// Start-ups to try for each broker of the cluster. If all brokers are equally likely to become the controller, one
+/// seed in 20,000 finds no match.
 const ATTEMPTS_PER_BROKER: u64 = 10;
 /// Distance between the start-up seeds that one seed tries, so that neighbouring seeds do not share them.
 const SEED_STRIDE: u64 = 1 << 32;
@@ -88,11 +88,13 @@ impl Start {
         Self { scenario: Arc::new(scenario), schedule, leaders: Leaders { zookeeper, ..real }, text }
     }
 
-    /// Returns the run of `seed` under the real run's faults, and whether a start-up with the real run's leaders was found.
+    /// Returns the run of `seed` under the real run's faults, and whether a start-up with the real run's leaders was
+    /// found.
     pub(super) fn run(&self, seed: u64) -> (Run, bool) {
         let attempts = ATTEMPTS_PER_BROKER * self.scenario.cluster.kafka.brokers.len().max(1) as u64;
         let start_ups = || (0..attempts).map(|attempt| seed.wrapping_add(attempt * SEED_STRIDE));
-        // A broker far from the ZooKeeper leader rarely wins the race for `/controller`, unless it starts before the others.
+        // A broker far from the ZooKeeper leader rarely wins the race for `/controller`, unless it starts before the
+        // others.
         let mut candidates = [None, self.leaders.controller]
             .into_iter()
             .flat_map(|early| start_ups().map(move |start_up| self.begin(Seeds { start_up, faults: seed }, early)));
@@ -124,8 +126,8 @@ impl Start {
 
 /// Orders the starts of the ZooKeeper servers so that `leader` wins the first election, and returns the winner.
 ///
-/// Among empty servers the highest id of the first quorum wins (`FastLeaderElection.totalOrderPredicate`), so the lower half of
-/// the ids never can. Another server of the same site then stands in, if there is one.
+/// Among empty servers the highest id of the first quorum wins (`FastLeaderElection.totalOrderPredicate`), so the lower
+/// half of the ids never can. Another server of the same site then stands in, if there is one.
 fn favour(leader: ProcessId, scenario: &mut Scenario) -> Option<ProcessId> {
     let deployment = scenario.deployment();
     let site = |process: ProcessId| Some(scenario.topology.site_name_of(deployment.process(process)?.host));
