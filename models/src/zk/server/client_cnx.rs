@@ -1,4 +1,4 @@
-//! The server's side of client connections: sessions begin and go on here, and a session's requests are answered in order.
+//! The server side of client connections: creates and resumes sessions, and answers each session's requests in order.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -15,9 +15,9 @@ use crate::zk::protocol::{ClientMessage, Op, OpResult, Path, TxnBody, WatchKind,
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum CnxState {
-    /// Has said nothing.
+    /// Has not sent anything yet.
     Fresh,
-    /// Waits for its session: to be created, or confirmed by the leader.
+    /// Waits for its session to be created or revalidated by the leader.
     Connecting,
     /// Has a session.
     Established,
@@ -40,14 +40,15 @@ struct ClientCnx {
     session: SessionId,
     timeout: Span,
     pending: VecDeque<Pending>,
-    /// What came before the session was there (`disableRecv`): Netty clients send their requests behind the ConnectRequest.
+    /// Messages received before the session was established (`disableRecv`). Netty clients send requests right after
+    /// the ConnectRequest.
     unread: Vec<ClientMessage>,
-    /// When the connection counts as dead (`ConnectionExpirerThread`).
+    /// Time at which the connection expires (`ConnectionExpirerThread`).
     expires: Instant,
     timer: TimerId,
 }
 
-/// All connections of clients.
+/// All client connections.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Clients {
     cnxns: BTreeMap<ConnId, ClientCnx>,
@@ -81,7 +82,7 @@ impl Server {
         self.clients.cnxns.insert(conn, cnx);
     }
 
-    /// The connection has been silent for long, or was when the timer was set.
+    /// Closes the connection if it has expired, or sets the idle timer again.
     pub(super) fn client_idle(&mut self, ctx: &mut Ctx<'_>, conn: ConnId) {
         let Some(cnx) = self.clients.cnxns.get_mut(&conn) else { return };
         if ctx.now >= cnx.expires {
@@ -91,13 +92,13 @@ impl Server {
         cnx.timer = ctx.set_timer(rest, Timer::ZkServer(ZkServerTimer::ClientIdle(conn)));
     }
 
-    /// The server closes a connection; the session lives on.
+    /// Closes a client connection; the session stays alive.
     pub(super) fn close_client(&mut self, ctx: &mut Ctx<'_>, conn: ConnId) {
         ctx.close(conn);
         self.client_closed(ctx, conn);
     }
 
-    /// The connection is gone.
+    /// Removes the state of a closed connection.
     pub(super) fn client_closed(&mut self, ctx: &mut Ctx<'_>, conn: ConnId) {
         let Some(cnx) = self.clients.cnxns.remove(&conn) else { return };
         ctx.cancel(cnx.timer);
@@ -178,7 +179,7 @@ impl Server {
         SessionId(self.next_session)
     }
 
-    /// The leader's answer about a session that has come here.
+    /// Handles the leader's response for a session that reconnected to this server.
     pub(super) fn revalidated(&mut self, ctx: &mut Ctx<'_>, session: SessionId, valid: bool) {
         if let Some(&conn) = self.clients.by_session.get(&session)
             && self.clients.cnxns.get(&conn).is_some_and(|cnx| cnx.state == CnxState::Connecting)
@@ -207,8 +208,8 @@ impl Server {
         }
     }
 
-    /// `submitRequest`, then the order that `CommitProcessor` keeps: while a session has a write in flight, everything
-    /// after it waits, pings too. Writes go to the leader at once.
+    /// `submitRequest`, with the ordering of `CommitProcessor`: while a session has a write in flight, all its later
+    /// requests wait, including pings. Writes go to the leader immediately.
     fn submit(&mut self, ctx: &mut Ctx<'_>, conn: ConnId, message: ClientMessage) {
         let Some(cnx) = self.clients.cnxns.get_mut(&conn) else { return };
         let (session, timeout) = (cnx.session, cnx.timeout);
@@ -250,7 +251,7 @@ impl Server {
         }
     }
 
-    /// Answers what waited only for its turn.
+    /// Answers the local requests at the front of the queue.
     fn drain(&mut self, ctx: &mut Ctx<'_>, conn: ConnId) {
         while let Some(cnx) = self.clients.cnxns.get_mut(&conn)
             && matches!(cnx.pending.front(), Some(Pending::Local(_)))
@@ -260,7 +261,7 @@ impl Server {
         }
     }
 
-    /// A transaction was applied: answers the client of this server that waits for it (`FinalRequestProcessor`).
+    /// Responds to the local client, if any, that waits for an applied transaction (`FinalRequestProcessor`).
     pub(super) fn answer(&mut self, ctx: &mut Ctx<'_>, proposal: &Proposal, result: Result<OpResult, ZkError>) {
         let txn = proposal.txn();
         let Some(&conn) = self.clients.by_session.get(&txn.session) else { return };
@@ -288,7 +289,7 @@ impl Server {
         }
     }
 
-    /// SYNC came back from the leader, behind all commits that the client waits for.
+    /// Handles the leader's SYNC, which arrives after all commits that the client waits for.
     pub(super) fn synced_for_client(&mut self, ctx: &mut Ctx<'_>, session: SessionId, xid: i32) {
         let zxid = self.tree.last_processed();
         let Some(&conn) = self.clients.by_session.get(&session) else { return };
@@ -343,7 +344,8 @@ impl Server {
         }
     }
 
-    /// `DataTree.setWatches`: what changed while the client was away fires at once, the rest is watched.
+    /// `DataTree.setWatches`: fires the watches on nodes that changed while the client was disconnected, and registers
+    /// the rest.
     fn set_watches(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -379,5 +381,5 @@ impl Server {
 
 /// `zookeeper.nio.sessionlessCnxnTimeout`, and the interval of the queue in which connections expire.
 const SESSIONLESS_CNXN_TIMEOUT: Span = Span::from_ms(10_000);
-/// Seasons passwords, as `superSecret` does.
+/// Salt for session passwords, like `superSecret`.
 const SUPER_SECRET: u64 = 0xb3_41_5c_00;

@@ -10,12 +10,12 @@ use crate::time::Span;
 use crate::world::{Ctx, Message, Timer, ZK_ELECTION_PORT};
 
 crate::numbered! {
-    /// On the election port.
+    /// A packet on the election port.
     #[derive(Clone, Debug, PartialEq, Eq)]
     pub enum ElectionPacket {
-        /// The dialler's first words.
+        /// The first message from the connecting server.
         Greeting {
-            /// Who it is.
+            /// Its server id.
             sid: Sid,
         } = 0,
         /// A vote.
@@ -24,7 +24,7 @@ crate::numbered! {
 }
 
 impl ElectionPacket {
-    /// Bytes on the wire.
+    /// Returns the size on the wire in bytes.
     pub fn wire_size(&self) -> u32 {
         match self {
             Self::Greeting { .. } => 40,
@@ -36,8 +36,8 @@ impl ElectionPacket {
 
 #[derive(Clone, Debug, Default, Hash)]
 struct Peer {
-    /// The send queue; its capacity is one and the newer message wins. Filled only while there is no sender: a sender
-    /// hands everything to the kernel at once.
+    /// The send queue, of capacity one; a newer message replaces an older one. It is filled only while there is no
+    /// sender thread, which would pass everything to the kernel immediately.
     queue: Option<Notification>,
     /// `queueSendMap` has an entry.
     known: bool,
@@ -47,16 +47,16 @@ struct Peer {
     dialling: Option<(ConnId, TimerId)>,
 }
 
-/// See the module.
+/// The election connections and send queues of one server.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct CnxManager {
     peers: BTreeMap<Sid, Peer>,
-    /// Connections whose dialler has not said who it is.
+    /// Accepted connections whose peer has not identified itself yet.
     strangers: BTreeMap<ConnId, TimerId>,
     by_conn: BTreeMap<ConnId, Sid>,
 }
 
-/// Who we are and whom we know.
+/// This server's id, the ensemble, and the connection timeouts.
 #[derive(Clone, Copy)]
 pub(super) struct Members<'a> {
     pub(super) me: Sid,
@@ -66,7 +66,7 @@ pub(super) struct Members<'a> {
 }
 
 impl CnxManager {
-    /// `toSend`, for others than ourselves.
+    /// `toSend`, for servers other than this one.
     pub(super) fn send(&mut self, ctx: &mut Ctx<'_>, members: Members<'_>, to: Sid, notification: Notification) {
         let peer = self.peers.entry(to).or_default();
         peer.known = true;
@@ -79,7 +79,7 @@ impl CnxManager {
         }
     }
 
-    /// Whether some send queue is empty: then the last messages are under way and a re-send makes sense.
+    /// Returns whether any send queue is empty, in which case the last messages were sent and a resend is useful.
     pub(super) fn have_delivered(&self) -> bool {
         self.peers.values().any(|peer| peer.known && peer.queue.is_none())
     }
@@ -92,7 +92,7 @@ impl CnxManager {
     }
 
     fn connect_one(&mut self, ctx: &mut Ctx<'_>, members: Members<'_>, to: Sid) {
-        // "Invalid server id": who is not listed cannot be dialled.
+        // "Invalid server id": cannot connect to a server that is not in the configuration.
         let Some(&process) = members.ensemble.get(&to) else { return };
         let peer = self.peers.entry(to).or_default();
         if peer.worker.is_some() || peer.dialling.is_some() {
@@ -113,7 +113,7 @@ impl CnxManager {
         self.strangers.insert(conn, timer);
     }
 
-    /// The higher server id's connection wins.
+    /// Greets the peer on a new outbound connection. Only the connection opened by the higher server id is kept.
     pub(super) fn opened(&mut self, ctx: &mut Ctx<'_>, members: Members<'_>, conn: ConnId) {
         let Some(sid) = self.by_conn.get(&conn).copied() else { return };
         self.stop_dialling(ctx, sid, conn);
@@ -126,7 +126,7 @@ impl CnxManager {
         }
     }
 
-    /// A dialler said who it is (`handleConnection`).
+    /// Handles the greeting on an accepted connection (`handleConnection`).
     pub(super) fn greeted(&mut self, ctx: &mut Ctx<'_>, members: Members<'_>, conn: ConnId, sid: Sid) {
         let Some(timer) = self.strangers.remove(&conn) else { return };
         ctx.cancel(timer);
@@ -145,7 +145,7 @@ impl CnxManager {
         }
     }
 
-    /// Who speaks on an established connection.
+    /// Returns the peer of an established connection.
     pub(super) fn sender(&self, conn: ConnId) -> Option<Sid> {
         let sid = *self.by_conn.get(&conn)?;
         (self.peers.get(&sid)?.worker == Some(conn)).then_some(sid)
@@ -165,7 +165,7 @@ impl CnxManager {
         }
     }
 
-    /// `cnxTimeout` of a dialled connection, or the read timeout of a silent dialler.
+    /// Handles `cnxTimeout` on an outbound connection, or the read timeout of an inbound one that sent no greeting.
     pub(super) fn timed_out(&mut self, ctx: &mut Ctx<'_>, conn: ConnId) {
         ctx.close(conn);
         self.closed(ctx, conn);

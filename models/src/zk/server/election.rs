@@ -1,4 +1,5 @@
-//! `FastLeaderElection`: votes, rounds, and the decision. Pure: what to send and what to wait for is returned.
+//! `FastLeaderElection`: votes, rounds and the decision. It performs no I/O: it returns what to send and what to wait
+//! for.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +17,7 @@ pub enum PeerState {
     Leading,
 }
 
-/// For whom a server votes. The order is that of `totalOrderPredicate`: epoch, then zxid, then server.
+/// A server's vote. Votes are ordered as in `totalOrderPredicate`: by epoch, then zxid, then server id.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Vote {
     /// The candidate's `currentEpoch`.
@@ -27,7 +28,7 @@ pub struct Vote {
     pub leader: Sid,
 }
 
-/// What servers tell each other on the election port.
+/// An election message with the sender's state and vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Notification {
     /// The sender's state.
@@ -39,7 +40,7 @@ pub struct Notification {
 }
 
 impl Notification {
-    /// `Vote.equals`: of servers that have decided, only leader and epoch must agree (ZOOKEEPER-1805).
+    /// `Vote.equals`: for servers that have decided, only leader and epoch must agree (ZOOKEEPER-1805).
     fn agrees(&self, other: &Self) -> bool {
         let both_looking = self.state == PeerState::Looking && other.state == PeerState::Looking;
         let full = !both_looking || (self.vote.zxid == other.vote.zxid && self.round == other.round);
@@ -47,18 +48,18 @@ impl Notification {
     }
 }
 
-/// What an election asks for.
+/// The next action that an election requires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Step {
-    /// Wait for the current re-send interval, from now: every notification begins the wait anew.
+    /// Wait for the current resend interval; every notification restarts the wait.
     Wait,
     /// Send the proposal to all, then wait likewise.
     Broadcast,
     /// Wait for [`FINALIZE_WAIT`], from now.
     Finalize,
-    /// The same, after sending the proposal to all.
+    /// Send the proposal to all, then wait for [`FINALIZE_WAIT`].
     BroadcastAndFinalize,
-    /// Over.
+    /// The election is decided.
     Decided(Vote),
 }
 
@@ -94,16 +95,16 @@ impl Election {
         self.proposal
     }
 
-    /// Nothing came while waiting. Returns the decision if the finalize wait is over.
+    /// Handles a wait that ended without a notification. Returns the decision if it was the finalize wait.
     pub(super) fn silence(&mut self) -> Option<Vote> {
         self.finalizing.then_some(self.proposal)
     }
 
-    /// A notification of a voter for a voter; `round` is `logicalclock`.
+    /// Handles a notification from a voter for a candidate that is a voter. `round` is `logicalclock`.
     pub(super) fn receive(&mut self, from: Sid, n: Notification, round: &mut u64) -> Step {
         if self.finalizing {
             if n.vote <= self.proposal {
-                // Thrown away unread, but it restarts the wait.
+                // Discarded, but it restarts the wait.
                 return Step::Finalize;
             }
             self.finalizing = false;
@@ -111,7 +112,7 @@ impl Election {
         self.process(from, n, round)
     }
 
-    /// A notification for somebody who is no voter is thrown away, but it restarts the wait.
+    /// Discards a notification for a non-voter, which still restarts the wait.
     pub(super) fn ignore(&self) -> Step {
         if self.finalizing { Step::Finalize } else { Step::Wait }
     }
@@ -167,7 +168,7 @@ impl Election {
         votes.values().filter(|v| v.agrees(vote)).count() > self.voters / 2
     }
 
-    /// Nobody joins a leader on hearsay.
+    /// `checkLeader`: a server joins a leader only if that leader itself reports that it is leading.
     fn check_leader(&self, votes: &BTreeMap<Sid, Notification>, n: &Notification, round: u64) -> bool {
         if n.vote.leader == self.me {
             n.round == round
@@ -213,7 +214,7 @@ mod tests {
         let key = |vote: &Vote| (vote.peer_epoch, vote.zxid.epoch(), vote.zxid.counter(), vote.leader.0);
         for a in &votes {
             for b in &votes {
-                // As the order of the keys is strict and total, so is this one.
+                // The order of the keys is strict and total, so this one is too.
                 assert_eq!(a.cmp(b), key(a).cmp(&key(b)), "{a:?} against {b:?}");
                 assert_eq!(a == b, key(a) == key(b));
                 let mut election = Election::new(*a, 3, Span::from_ms(200));
@@ -232,7 +233,7 @@ mod tests {
         assert_eq!(
             election.receive(Sid(2), say(Looking, vote(1, 5, 2), 1), &mut round),
             Step::Broadcast,
-            "the vote of 2 is adopted, the own old one no longer counts"
+            "the vote of 2 is adopted, and the server's old vote no longer counts"
         );
         assert_eq!(election.receive(Sid(1), say(Looking, vote(1, 5, 2), 1), &mut round), Step::Finalize);
         assert_eq!(election.receive(Sid(3), say(Looking, vote(1, 4, 3), 1), &mut round), Step::Finalize);
@@ -243,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_joins_a_leader_whom_it_does_not_hear() {
+    fn a_server_does_not_join_a_leader_it_has_not_heard_from() {
         let mut election = Election::new(vote(1, 5, 1), 5, Span::from_ms(200));
         let mut round = 7;
         let led = vote(2, 0, 5);

@@ -1,4 +1,4 @@
-//! `Leader`: discovery, synchronisation, broadcast, and the loop that tells whether there still is a quorum.
+//! `Leader`: discovery, synchronisation, broadcast, and the loop that checks whether the leader still has a quorum.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -15,7 +15,7 @@ use crate::time::Span;
 use crate::world::{Ctx, Message, Timer, ZK_QUORUM_PORT};
 use crate::zk::protocol::{Op, Txn, TxnBody};
 
-/// How far a leader is.
+/// The protocol phase of a leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum LeaderPhase {
     /// Collects the accepted epochs of a quorum (`getEpochToPropose`).
@@ -39,7 +39,7 @@ pub(super) struct Outstanding {
     syncs: Vec<(ConnId, SessionId, i32)>,
 }
 
-/// See the module.
+/// The state of a server in the leader role.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Leader {
     pub(super) phase: LeaderPhase,
@@ -50,7 +50,7 @@ pub(super) struct Leader {
     electing: BTreeSet<Sid>,
     new_leader_acks: BTreeSet<Sid>,
     pub(super) handlers: BTreeMap<ConnId, Handler>,
-    /// Its acceptor runs.
+    /// Whether its acceptor thread is running.
     pub(super) accepting: bool,
     pub(super) outstanding: VecDeque<Outstanding>,
     pub(super) last_proposed: Zxid,
@@ -71,14 +71,14 @@ impl Leader {
 }
 
 impl Server {
-    /// Won an election (`Leader.lead`).
+    /// Starts leading after winning an election (`Leader.lead`).
     pub(super) fn lead(&mut self, ctx: &mut Ctx<'_>) {
         self.generation += 1;
         let summary = (self.storage.current_epoch, self.tree.last_processed());
         self.role = Role::Leading(Box::new(self.new_leader(ctx, summary)));
-        // The constructor binds the port: from now on the kernel takes learners' connections, though nobody accepts them yet.
+        // The constructor binds the port, so the kernel queues learners' connections before the acceptor runs.
         ctx.listen(ZK_QUORUM_PORT);
-        // Before there is any quorum (`ZooKeeperServer.loadData`).
+        // The snapshot is taken before there is a quorum (`ZooKeeperServer.loadData`).
         if self.storage.take_snapshot(ctx, &self.tree).is_err() {
             return ctx.exit(super::DISK_FAILED);
         }
@@ -92,7 +92,7 @@ impl Server {
         self.report_epoch(ctx, self.spec.sid, self.storage.accepted_epoch);
     }
 
-    /// The acceptor runs, and takes what the kernel has kept for it.
+    /// Starts the acceptor, which takes the connections that the kernel has queued.
     pub(super) fn accept_learners(&mut self, ctx: &mut Ctx<'_>) {
         let Role::Leading(leader) = &mut self.role else { return };
         leader.accepting = true;
@@ -123,7 +123,7 @@ impl Server {
         }
     }
 
-    /// The only server of its ensemble serves at once (`ZooKeeperServerMain`).
+    /// Starts serving immediately as a standalone server (`ZooKeeperServerMain`).
     pub(super) fn serve_alone(&mut self, ctx: &mut Ctx<'_>) {
         self.generation += 1;
         let last = self.tree.last_processed();
@@ -164,7 +164,7 @@ impl Server {
         }
     }
 
-    /// The own `acceptedEpoch` is on disk: everybody who waits is told the epoch.
+    /// Sends the epoch to all waiting learners once the leader's `acceptedEpoch` is on disk.
     pub(super) fn epoch_accepted(&mut self, ctx: &mut Ctx<'_>) {
         let Role::Leading(leader) = &mut self.role else { return };
         leader.phase = LeaderPhase::EpochAcks;
@@ -200,7 +200,7 @@ impl Server {
         true
     }
 
-    /// The own `currentEpoch` is on disk: that is the leader's own ACK of NEWLEADER.
+    /// Counts the leader's own ACK of NEWLEADER once its `currentEpoch` is on disk.
     pub(super) fn leader_epoch_entered(&mut self, ctx: &mut Ctx<'_>) {
         let Role::Leading(leader) = &self.role else { return };
         let (epoch, zxid, history) = (leader.epoch, leader.new_leader_zxid(), self.tree.applied().zxid);
@@ -242,7 +242,7 @@ impl Server {
         self.each_handler_in(ctx, HandlerPhase::AwaitRunning, Self::up_to_date);
     }
 
-    /// No quorum within `initLimit` ("Forcing shutdown", "Waiting for a quorum of followers").
+    /// Steps down if no quorum formed within `initLimit` ("Forcing shutdown", "Waiting for a quorum of followers").
     pub(super) fn leader_gave_up(&mut self, ctx: &mut Ctx<'_>) {
         if let Role::Leading(leader) = &self.role
             && leader.phase != LeaderPhase::Broadcast
@@ -251,7 +251,8 @@ impl Server {
         }
     }
 
-    /// One iteration of the loop in `Leader.lead`: every half tick; every second one counts a tick and checks.
+    /// One iteration of the loop in `Leader.lead`, run every half tick. Every second iteration counts a tick and checks
+    /// the quorum.
     pub(super) fn leader_loop(&mut self, ctx: &mut Ctx<'_>) {
         let half_tick = self.spec.config.tick() / 2;
         let Role::Leading(leader) = &mut self.role else { return };
@@ -274,13 +275,13 @@ impl Server {
         ctx.set_timer(half_tick, Timer::ZkServer(ZkServerTimer::LeaderLoop(self.generation)));
     }
 
-    /// A write of the leader's own clients or of a learner's: `PrepRequestProcessor`, then `Leader.propose`.
+    /// Handles a write from a local client or a learner: `PrepRequestProcessor`, then `Leader.propose`.
     pub(super) fn lead_request(&mut self, ctx: &mut Ctx<'_>, request: &Request, owner: Owner) {
         let Role::Leading(leader) = &mut self.role else { return };
         if leader.phase != LeaderPhase::Broadcast {
             return;
         }
-        // ZOOKEEPER-1277: the counter is used up, a new epoch is needed.
+        // ZOOKEEPER-1277: the zxid counter is exhausted, so a new epoch is needed.
         if leader.last_proposed.counter() == u32::MAX {
             return self.look(ctx);
         }
@@ -307,7 +308,7 @@ impl Server {
         self.arm_expiry(ctx);
     }
 
-    /// The proposal leaves before the leader's own disk has it.
+    /// Sends a proposal to the learners before it is on the leader's own disk.
     fn propose(&mut self, ctx: &mut Ctx<'_>, proposal: Proposal) {
         let Role::Leading(leader) = &mut self.role else { return };
         ctx.observe(Observation::ZkPropose { zxid: proposal.zxid(), content: proposal.content() });
@@ -380,7 +381,7 @@ impl Server {
         if leader.expiry.is_none()
             && let Some(due) = leader.tracker.next_expiry()
         {
-            // One nanosecond at least: a bucket that is due already must not stop time.
+            // At least one nanosecond, so that time advances even if a bucket is already due.
             let after = due.since(ctx.now).max(Span::from_ns(1));
             leader.expiry = Some(ctx.set_timer(after, Timer::ZkServer(ZkServerTimer::SessionExpiry)));
         }
@@ -409,6 +410,6 @@ impl Server {
     }
 }
 
-/// Hand-overs between threads until a new leader accepts learners: `LearnerCnxAcceptor`, and the handler that it starts for its
+/// Thread hand-overs before a new leader accepts learners: `LearnerCnxAcceptor`, and the handler that it starts for its
 /// address.
 const ACCEPTOR_STEPS: u64 = 2;

@@ -1,4 +1,5 @@
-//! `Learner` and `Follower`: find the leader, be synchronised, follow. Where the real thread blocks, packets wait.
+//! `Learner` and `Follower`: connecting to the leader, synchronising and following. Packets are queued wherever the
+//! real thread blocks.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -14,14 +15,14 @@ use crate::time::{Instant, Span};
 use crate::world::{Ctx, Message, Timer, ZK_QUORUM_PORT};
 use crate::zk::config::ZooKeeperConfig;
 
-/// How far a learner is.
+/// The protocol phase of a learner.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum LearnerPhase {
     /// Connects (`connectToLeader`).
     Connecting,
-    /// Has introduced itself and promises the epoch (`registerWithLeader`).
+    /// Has sent FOLLOWERINFO and is accepting the epoch (`registerWithLeader`).
     Registering,
-    /// Collects what it lacks, up to NEWLEADER (`syncWithLeader`).
+    /// Receives the missing transactions, up to NEWLEADER (`syncWithLeader`).
     Synchronizing,
     /// Between NEWLEADER and UPTODATE.
     Finishing,
@@ -29,7 +30,7 @@ pub(super) enum LearnerPhase {
     Serving,
 }
 
-/// What the main thread waits for on NEWLEADER.
+/// The disk write that the main thread waits for on NEWLEADER.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Stage {
     /// The received snapshot.
@@ -38,7 +39,7 @@ enum Stage {
     Log,
 }
 
-/// See the module.
+/// The state of a server in the follower role.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Learner {
     leader: Sid,
@@ -69,14 +70,14 @@ pub(super) struct Learner {
 
 #[cfg(test)]
 impl Learner {
-    /// Whether the main thread has the connection.
+    /// Returns whether the main thread has taken over the connection.
     pub(super) fn is_introduced(&self) -> bool {
         self.read_timer.is_some()
     }
 }
 
 impl Server {
-    /// Somebody else won (`Follower.followLeader`).
+    /// Starts following after another server won the election (`Follower.followLeader`).
     pub(super) fn follow(&mut self, ctx: &mut Ctx<'_>, leader: Sid) {
         self.generation += 1;
         let config = &self.spec.config;
@@ -110,7 +111,7 @@ impl Server {
         self.after_steps(ctx, 1, ZkServerTimer::ConnectAgain(self.generation));
     }
 
-    /// The whole of `connectToLeader` may take no longer.
+    /// Handles the overall timeout of `connectToLeader`.
     pub(super) fn connect_limit(&mut self, ctx: &mut Ctx<'_>) {
         if let Role::Following(learner) = &self.role
             && learner.phase == LearnerPhase::Connecting
@@ -133,7 +134,7 @@ impl Server {
         self.after_steps(ctx, 1, ZkServerTimer::Connected(self.generation));
     }
 
-    /// `registerWithLeader`, first half: from now on it reads what the leader says.
+    /// First half of `registerWithLeader`: sends FOLLOWERINFO and starts reading from the leader.
     pub(super) fn introduce(&mut self, ctx: &mut Ctx<'_>) {
         let (sid, accepted_epoch) = (self.spec.sid, self.storage.accepted_epoch);
         let generation = self.generation;
@@ -144,7 +145,7 @@ impl Server {
         self.tell_leader(ctx, QuorumPacket::FollowerInfo { sid, accepted_epoch });
     }
 
-    /// A refused connection is tried again; the loss of an established one ends it all.
+    /// Retries a refused connection. The loss of an established one ends the follower role.
     pub(super) fn leader_closed(&mut self, ctx: &mut Ctx<'_>, reason: CloseReason) {
         let delay = Span::from_ms(self.spec.config.leader_connect_delay_during_retry_ms.into());
         let Role::Following(learner) = &mut self.role else { return };
@@ -157,7 +158,7 @@ impl Server {
         }
     }
 
-    /// The read timeout was set for an earlier packet; or nothing has come for its whole length.
+    /// Fails the read if nothing arrived for the whole read timeout, or sets the timer again.
     pub(super) fn learner_read_timer(&mut self, ctx: &mut Ctx<'_>) {
         let generation = self.generation;
         let Role::Following(learner) = &mut self.role else { return };
@@ -175,7 +176,7 @@ impl Server {
         if learner.phase == LearnerPhase::Serving {
             self.learner_read(ctx);
         } else if !learner.blocked {
-            // Until it serves, each packet finds the thread asleep.
+            // Until the learner serves, each packet has to wake the thread.
             learner.blocked = true;
             self.after_steps(ctx, 1, ZkServerTimer::LearnerWakes(self.generation));
         }
@@ -244,13 +245,13 @@ impl Server {
         self.learner_read(ctx);
     }
 
-    /// `syncWithLeader`. Unlike the real code, what follows a SNAP or TRUNC goes through the log as after a DIFF; the
-    /// outcome is the same and nothing depends on a snapshot that was not synced.
+    /// `syncWithLeader`. Unlike in ZooKeeper, transactions after a SNAP or TRUNC go through the log as they do after a
+    /// DIFF. The outcome is the same, and nothing depends on an unsynced snapshot.
     fn collect(&mut self, ctx: &mut Ctx<'_>, packet: QuorumPacket) {
         let breaks = self.spec.defects.has(Defect::CommitBeforeUpToDate);
         let Role::Following(learner) = &mut self.role else { return };
         match packet {
-            // ZOOKEEPER-2355: what the header promises counts as processed before it has come.
+            // ZOOKEEPER-2355: the header's zxid counts as processed before the transactions have arrived.
             QuorumPacket::Diff { zxid } if self.spec.defects.has(Defect::LastZxidFromDiffHeader) => {
                 self.tree.set_last_processed(zxid);
             }
@@ -266,7 +267,7 @@ impl Server {
                 learner.snapshot = Some(snapshot);
             }
             QuorumPacket::Proposal(proposal) => learner.not_logged.push_back(proposal),
-            // ZOOKEEPER-4394: `packetsNotCommitted` was emptied at NEWLEADER, and its first element is looked at.
+            // ZOOKEEPER-4394: `packetsNotCommitted` was emptied at NEWLEADER, but its first element is read.
             QuorumPacket::Commit { .. }
                 if breaks && learner.phase == LearnerPhase::Finishing && learner.not_logged.is_empty() =>
             {
@@ -283,7 +284,7 @@ impl Server {
         }
     }
 
-    /// TRUNC. The leader that orders it may commit what is cut meanwhile; it sends all that it has outstanding again
+    /// Handles TRUNC. The leader may meanwhile commit the truncated transactions; it resends all outstanding proposals
     /// (`Leader.startForwarding`).
     fn truncate(&mut self, ctx: &mut Ctx<'_>, epoch: u32, zxid: Zxid) {
         let from = self.storage.last_zxid();
@@ -308,7 +309,7 @@ impl Server {
         self.storage.fsync(ctx, DiskOp::Synchronised, self.generation);
     }
 
-    /// A step of NEWLEADER is on disk.
+    /// Continues NEWLEADER handling after a disk write completes.
     pub(super) fn synchronised(&mut self, ctx: &mut Ctx<'_>) {
         let Role::Following(learner) = &mut self.role else { return };
         match learner.stage {
@@ -361,8 +362,8 @@ impl Server {
         self.write_epoch(ctx, op);
     }
 
-    /// `currentEpoch` is on disk: the main thread acknowledges NEWLEADER while the sync thread, where there is something
-    /// for it, begins to run beside it.
+    /// Acknowledges NEWLEADER on the main thread once `currentEpoch` is on disk. The sync thread starts concurrently if
+    /// it has work.
     pub(super) fn epoch_entered(&mut self, ctx: &mut Ctx<'_>) {
         let races = self.spec.defects.has(Defect::AckOvertakesNewLeader);
         let generation = self.generation;
@@ -378,16 +379,17 @@ impl Server {
             self.ack_new_leader_to_leader(ctx);
             return self.pump_storage(ctx);
         }
-        // ZOOKEEPER-4685: each goes on when it is given a core, the main thread, which has woken the sync thread and only has a
-        // packet to write, and the sync thread, which logs and writes its ACKs itself. With a core for each the main thread wins.
+        // ZOOKEEPER-4685: two threads race for a core. The main thread has woken the sync thread and only has a packet
+        // to write; the sync thread logs the proposals and writes their ACKs itself. If both get a core at once, the
+        // main thread wins.
         self.storage.hold();
         self.after_waits(ctx, 1, ZkServerTimer::MainThread(generation));
         self.after_waits(ctx, 1, ZkServerTimer::SyncThread);
     }
 
-    /// The sync thread runs beside the main thread that has started it.
+    /// Runs the sync thread concurrently with the main thread that started it.
     pub(super) fn sync_thread(&mut self, ctx: &mut Ctx<'_>) {
-        // With its work done before (ZOOKEEPER-4643 off), its ACKs race all the same.
+        // Its ACKs race even if the log was written earlier (ZOOKEEPER-4643 fixed).
         if let Role::Following(learner) = &mut self.role {
             for zxid in std::mem::take(&mut learner.held_acks) {
                 self.tell_leader(ctx, QuorumPacket::Ack { zxid });
@@ -397,7 +399,7 @@ impl Server {
         self.run_sync_thread(ctx);
     }
 
-    /// The main thread goes on after the hand-over to the sync thread.
+    /// Resumes the main thread after the hand-over to the sync thread.
     pub(super) fn main_thread(&mut self, ctx: &mut Ctx<'_>) {
         self.ack_new_leader_to_leader(ctx);
     }
@@ -418,7 +420,7 @@ impl Server {
         self.unblock(ctx);
     }
 
-    /// The last transaction of what the leader has told to be committed so far.
+    /// Returns the last transaction that the leader has reported as committed.
     fn committed_history(&self) -> Zxid {
         let told = match &self.role {
             Role::Following(learner) => learner.committed.back().copied(),
@@ -457,7 +459,7 @@ impl Server {
         }
     }
 
-    /// A follower's work while it serves.
+    /// Handles a packet from the leader while serving.
     fn follow_packet(&mut self, ctx: &mut Ctx<'_>, packet: QuorumPacket) {
         let generation = self.generation;
         let Role::Following(learner) = &mut self.role else { return };
@@ -496,14 +498,14 @@ impl Server {
         }
     }
 
-    /// Sends a client's request on.
+    /// Forwards a client's request to the leader.
     pub(super) fn forward(&mut self, ctx: &mut Ctx<'_>, session: SessionId, xid: i32, kind: RequestKind) {
         self.tell_leader(ctx, QuorumPacket::Request(Request { session, xid, kind }));
     }
 }
 
-/// Waits for a core from the failure of a read until a learner closes its connections. Fitted: measured servers logged the
-/// exception, and from there took 13 ms in the mean.
+/// Number of waits for a core between a failed read and the learner closing its connections. Fitted to measured
+/// servers, which took 13 ms on average after logging the exception.
 const READ_FAILED_STEPS: u64 = 4;
-/// `Learner.connectToLeader` tries so often.
+/// Maximum number of attempts in `Learner.connectToLeader`.
 const CONNECT_ATTEMPTS: u32 = 5;

@@ -1,4 +1,4 @@
-//! `LearnerHandler`: the leader's side of one learner's connection. Where the real thread blocks, packets wait.
+//! `LearnerHandler`: the leader's side of one learner's connection. Packets are queued wherever the real thread blocks.
 
 use std::collections::VecDeque;
 
@@ -15,7 +15,7 @@ use crate::world::{Ctx, Message, Timer};
 use crate::zk::config::ZooKeeperConfig;
 use crate::zk::protocol::Op;
 
-/// How far a learner's handler is.
+/// The protocol phase of a learner's handler.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum HandlerPhase {
     /// Reads FOLLOWERINFO.
@@ -30,7 +30,7 @@ pub(super) enum HandlerPhase {
     AwaitSyncAck,
     /// Blocked until the leader serves.
     AwaitRunning,
-    /// Reads whatever comes.
+    /// Handles all packets from the learner.
     Serving,
 }
 
@@ -40,7 +40,7 @@ impl HandlerPhase {
     }
 }
 
-/// `SyncLimitCheck`: how long the oldest unacknowledged proposal has been under way.
+/// `SyncLimitCheck`: tracks the age of the oldest unacknowledged proposal.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct SyncLimitCheck {
     started: bool,
@@ -69,13 +69,14 @@ impl SyncLimitCheck {
     }
 }
 
-/// See the module.
+/// The leader's state for one learner.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Handler {
     pub(super) sid: Option<Sid>,
     pub(super) phase: HandlerPhase,
     inbox: VecDeque<QuorumPacket>,
-    /// The thread has been started and does not run yet; or it was blocked in a read, and something has come.
+    /// Whether the thread is waiting to be scheduled, either after it was started or after a packet ended its blocking
+    /// read.
     waking: bool,
     pub(super) tick_of_next_ack_deadline: u32,
     last_read: Instant,
@@ -84,12 +85,12 @@ pub(super) struct Handler {
     /// In `forwardingFollowers`: gets proposals and commits.
     pub(super) forwarding: bool,
     pub(super) sync_limit: SyncLimitCheck,
-    /// From its ACKEPOCH.
+    /// The last zxid from the learner's ACKEPOCH.
     peer_zxid: Zxid,
 }
 
 impl Server {
-    /// A learner has connected. The acceptor wakes to take the connection, and starts the handler's thread.
+    /// Handles a learner's new connection: the acceptor wakes, takes it, and starts the handler's thread.
     pub(super) fn learner_accepted(&mut self, ctx: &mut Ctx<'_>, conn: ConnId) {
         let config = &self.spec.config;
         let read_timeout = ZooKeeperConfig::read_timeout(config.init_limit_span(), ctx.random);
@@ -128,7 +129,7 @@ impl Server {
         self.handler_closed(ctx, conn);
     }
 
-    /// The learner's connection is gone.
+    /// Removes the handler of a closed connection.
     pub(super) fn handler_closed(&mut self, ctx: &mut Ctx<'_>, conn: ConnId) {
         if let Role::Leading(leader) = &mut self.role
             && let Some(handler) = leader.handlers.remove(&conn)
@@ -137,7 +138,7 @@ impl Server {
         }
     }
 
-    /// The read timeout was set for an earlier packet; or nothing has come for its whole length.
+    /// Drops the handler if nothing arrived for the whole read timeout, or sets the timer again.
     pub(super) fn handler_read_timer(&mut self, ctx: &mut Ctx<'_>, conn: ConnId) {
         let now = ctx.now;
         let Some(handler) = self.handler(conn) else { return };
@@ -156,7 +157,7 @@ impl Server {
         if handler.phase == HandlerPhase::Serving {
             self.handler_read(ctx, conn);
         } else if handler.phase.reads() && !std::mem::replace(&mut handler.waking, true) {
-            // Until the learner serves, each packet finds the thread asleep.
+            // Until the learner serves, each packet has to wake the thread.
             self.after_steps(ctx, 1, ZkServerTimer::HandlerWakes(conn));
         }
     }
@@ -203,7 +204,8 @@ impl Server {
                 if !self.ack_epoch(ctx, sid, last_zxid, current_epoch) {
                     return self.drop_handler(ctx, conn);
                 }
-                // The ACK that ends the election synchronises all who wait, this one included.
+                // The ACK that completes the election has already synchronised all waiting learners, including this
+                // one.
                 if let Role::Leading(leader) = &self.role
                     && leader.phase >= LeaderPhase::Synchronization
                     && leader.handlers.get(&conn).is_some_and(|h| h.phase == HandlerPhase::AwaitElection)
@@ -213,7 +215,7 @@ impl Server {
             }
             (HandlerPhase::AwaitSyncAck, QuorumPacket::Ack { zxid }) => self.sync_ack(ctx, conn, zxid),
             (HandlerPhase::Serving, packet) => self.serve_learner(ctx, conn, packet),
-            // What does not fit ends the thread with an error.
+            // An unexpected packet ends the thread with an error.
             (phase, packet) => {
                 let what = format!("{} while the learner's handler is at {phase:?}", packet.name());
                 ctx.observe(Observation::ZkIllegalMessage { what: what.into() });
@@ -222,14 +224,14 @@ impl Server {
         }
     }
 
-    /// Whether a voter has promised to follow no epoch as old as the one that is being led.
+    /// Returns whether a voter has accepted a newer epoch than the leader's, and so can never follow it.
     fn strands(&self, sid: Sid, accepted_epoch: u32) -> bool {
         let Role::Leading(leader) = &self.role else { return false };
         let decided = leader.phase > LeaderPhase::Discovery;
         decided && accepted_epoch > leader.epoch && self.spec.ensemble.contains_key(&sid)
     }
 
-    /// LEADERINFO.
+    /// Sends LEADERINFO.
     pub(super) fn tell_epoch(&mut self, ctx: &mut Ctx<'_>, conn: ConnId) {
         let Role::Leading(leader) = &mut self.role else { return };
         let epoch = leader.epoch;
@@ -240,8 +242,8 @@ impl Server {
         self.handler_read(ctx, conn);
     }
 
-    /// `syncFollower`, `startForwarding` and NEWLEADER. First what the learner lacks or has too much, each transaction
-    /// followed by its COMMIT; then what is still outstanding; NEWLEADER last.
+    /// `syncFollower`, `startForwarding` and NEWLEADER. Sends the truncation or missing transactions, each followed by
+    /// its COMMIT, then the outstanding proposals, and finally NEWLEADER.
     pub(super) fn synchronise(&mut self, ctx: &mut Ctx<'_>, conn: ConnId) {
         let Some(peer_zxid) = self.handler(conn).map(|handler| handler.peer_zxid) else { return };
         let mut packets = Vec::new();
@@ -263,7 +265,8 @@ impl Server {
         self.handler_read(ctx, conn);
     }
 
-    /// Queues DIFF or TRUNC with what follows; false if only a snapshot will do. First match wins (`syncFollower`).
+    /// Queues DIFF or TRUNC and the transactions after it. Returns false if a snapshot is needed. The first matching
+    /// case wins (`syncFollower`).
     fn queue_history(&self, peer: Zxid, packets: &mut Vec<QuorumPacket>) -> bool {
         let last = self.tree.last_processed();
         let window = &self.committed_log;
@@ -278,7 +281,7 @@ impl Server {
         } else if min <= peer && peer <= max {
             queue_committed(window.iter(), peer, last, packets)
         } else if peer < min {
-            // From the log on disk, if that is much less than a snapshot (`snapshotSizeFactor`).
+            // Use the on-disk log if that is much smaller than a snapshot (`snapshotSizeFactor`).
             let log = self.history();
             let from = log.count_through(peer).saturating_sub(1);
             let limit = self.tree.bytes() * SNAPSHOT_SIZE_PERCENT / 100;
@@ -295,7 +298,7 @@ impl Server {
         }
     }
 
-    /// Everything that the tree holds, as a log: the own disk may lag behind the tree.
+    /// Returns all transactions applied to the tree as a log. The leader's own disk may lag behind the tree.
     pub(super) fn history(&self) -> Log {
         let applied = self.tree.applied().zxid;
         let mut log = self.storage.log().clone();
@@ -317,7 +320,7 @@ impl Server {
         if !matches && !overtaken {
             return self.process_ack(ctx, sid, zxid);
         }
-        // ZOOKEEPER-4685: the first ACK is taken for that of NEWLEADER. Of another zxid it is swallowed.
+        // ZOOKEEPER-4685: the first ACK is mistaken for that of NEWLEADER, and is dropped if its zxid differs.
         handler.phase = HandlerPhase::AwaitRunning;
         if established {
             self.up_to_date(ctx, conn);
@@ -326,7 +329,7 @@ impl Server {
         }
     }
 
-    /// The leader serves: so may the learner.
+    /// Sends UPTODATE once the leader serves, so that the learner may serve too.
     pub(super) fn up_to_date(&mut self, ctx: &mut Ctx<'_>, conn: ConnId) {
         let read_timeout = ZooKeeperConfig::read_timeout(self.spec.config.sync_limit_span(), ctx.random);
         let Some(handler) = self.handler(conn) else { return };
@@ -375,7 +378,7 @@ impl Server {
         }
     }
 
-    /// PING to everybody who is synchronised or about to be; or the end of a learner that owes an ACK for too long.
+    /// Pings the learners that are synchronised or synchronising, and drops those whose ACK is overdue.
     pub(super) fn ping_learners(&mut self, ctx: &mut Ctx<'_>) {
         let limit = self.spec.config.sync_limit_span();
         let Role::Leading(leader) = &mut self.role else { return };
@@ -414,7 +417,8 @@ fn queue_committed<'a>(
                 continue;
             }
             match before {
-                // (x,0) is no transaction: whoever has it led or was given a snapshot, and lacks nothing before.
+                // (x,0) is not a transaction: a peer at that zxid was leader or received a snapshot, and has everything
+                // before it.
                 _ if peer.counter() == 0 => packets.push(QuorumPacket::Diff { zxid: last }),
                 Some(before) if zxid.epoch() == peer.epoch() => packets.push(QuorumPacket::Trunc { zxid: before }),
                 _ => return false,
@@ -431,5 +435,6 @@ fn queue_committed<'a>(
 
 /// `zookeeper.snapshotSizeFactor`, 0.33.
 const SNAPSHOT_SIZE_PERCENT: u64 = 33;
-/// Hand-overs between threads from a learner's connection until its handler reads: the acceptor, and the handler that it starts.
+/// Thread hand-overs between a learner's connection and its handler's first read: the acceptor, and the handler that it
+/// starts.
 const HANDLER_STEPS: u64 = 2;

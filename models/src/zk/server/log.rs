@@ -7,7 +7,7 @@ use crate::fingerprint::Fingerprint;
 use crate::id::Zxid;
 use crate::zk::protocol::Txn;
 
-/// A transaction with what `TxnHeader` adds to it: the number that the client gave its request (`cxid`).
+/// A transaction and the client's request id from its `TxnHeader` (`cxid`).
 #[derive(Clone, Debug)]
 pub struct Proposal {
     txn: Arc<Txn>,
@@ -16,28 +16,28 @@ pub struct Proposal {
 }
 
 impl Proposal {
-    /// Seals a transaction.
+    /// Creates a proposal.
     pub fn new(txn: Txn, xid: i32) -> Self {
         let content = Fingerprint::of(&txn);
         Self { txn: Arc::new(txn), xid, content }
     }
 
-    /// The transaction.
+    /// Returns the transaction.
     pub fn txn(&self) -> &Arc<Txn> {
         &self.txn
     }
 
-    /// Its place in the order.
+    /// Returns the transaction's zxid.
     pub fn zxid(&self) -> Zxid {
         self.txn.zxid
     }
 
-    /// The client's number of the request; 0 if no client waits for it.
+    /// Returns the client's request id, or 0 if no client waits for it.
     pub fn xid(&self) -> i32 {
         self.xid
     }
 
-    /// Digest of the transaction alone.
+    /// Returns the digest of the transaction alone.
     pub(super) fn content(&self) -> u64 {
         self.content
     }
@@ -78,7 +78,7 @@ struct Entry {
     digest: u64,
 }
 
-/// See the module.
+/// A server's transaction log.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Log {
     chunks: Vec<Arc<Vec<Entry>>>,
@@ -98,7 +98,7 @@ impl Log {
         &self.chunks[index / CHUNK][index % CHUNK]
     }
 
-    /// The point after the first `len` transactions.
+    /// Returns the position after the first `len` transactions.
     pub(super) fn position(&self, len: usize) -> Position {
         match len {
             0 => Position::default(),
@@ -106,7 +106,7 @@ impl Log {
         }
     }
 
-    /// The point after the last transaction.
+    /// Returns the position after the last transaction.
     pub(super) fn end(&self) -> Position {
         self.position(self.len)
     }
@@ -121,7 +121,7 @@ impl Log {
         self.len += 1;
     }
 
-    /// How many transactions there are up to `zxid`, itself included.
+    /// Counts the transactions up to and including `zxid`.
     pub(super) fn count_through(&self, zxid: Zxid) -> usize {
         let full = self.chunks.partition_point(|chunk| chunk[0].proposal.zxid() <= zxid);
         match full {
@@ -144,7 +144,7 @@ impl Log {
         self.len = len;
     }
 
-    /// How many transactions two logs have in common from the start. The digests make it a binary search.
+    /// Returns the length of the common prefix of two logs, by binary search on the digests.
     pub(super) fn common_prefix(&self, other: &Self) -> usize {
         let (mut low, mut high) = (0, self.len.min(other.len));
         while low < high {
@@ -160,7 +160,7 @@ impl Log {
 }
 
 impl Hash for Log {
-    /// The digest stands for the content.
+    /// Hashes the digest in place of the content.
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.len.hash(state);
         self.end().hash(state);
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_and_regrown_log_shares_exactly_the_common_prefix() {
+    fn a_truncated_and_regrown_log_shares_exactly_the_common_prefix() {
         for keep in [0, 1, 255, 256, 257, 600] {
             let old = log((1..=600).map(|n| (1, n)));
             let mut new = old.clone();
