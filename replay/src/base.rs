@@ -1,10 +1,10 @@
-//! Where the `base` of a scenario file is found.
+//! Resolves the `base` of a scenario file.
 
 use std::path::Path;
 
 use scenarios::{Scenario, ScenarioError, encoding, library};
 
-/// Reads a scenario file. Its `base` is of the library, or a file that is named as seen from this one.
+/// Parses a scenario file. Its `base` is a library scenario, or a path relative to this file.
 ///
 /// # Errors
 /// The scenario or its base is invalid, or the base cannot be read.
@@ -21,7 +21,7 @@ fn text_of(file: &Path, name: &str) -> Result<String, String> {
     encoding::decode(&bytes).map_err(|error| format!("{}: {error}", path.display()))
 }
 
-/// Whether a scenario is meant by its path and not by its name.
+/// Returns whether `name` is a path rather than the name of a library scenario.
 pub fn is_path(name: &str) -> bool {
     name.contains(['/', '\\', '.'])
 }

@@ -8,11 +8,11 @@
 //! ..  8  fingerprint of the body, little-endian
 //! ```
 //!
-//! The first twenty bytes never change their meaning, so that any build can say of any file why it cannot read it, and by which
-//! build it was written.
+//! The first twenty bytes never change their meaning, so any build can explain why it cannot read a file and which build
+//! wrote it.
 //!
-//! CBOR names every field and variant. A field that is gone is passed over, and one that a file lacks has its
-//! `#[serde(default)]`: so a file opens whatever the models have become. Files of format 3 do as well, see [`format3`].
+//! CBOR names every field and variant. Unknown fields are ignored and missing ones use `#[serde(default)]`, so files stay
+//! readable as the models change. So do files of format 3; see [`format3`].
 
 use std::hash::Hasher;
 use std::path::{Path, PathBuf};
@@ -25,7 +25,7 @@ use crate::format3;
 use crate::record::Record;
 
 const MAGIC: &[u8; 8] = b"FAULTLIN";
-/// Raised only if a build that reads this format could misread the next.
+/// Incremented only if a build that reads this format could misread the next.
 const VERSION: u32 = 4;
 const HEADER: usize = 20;
 const CHECKSUM: usize = 8;
@@ -33,12 +33,12 @@ const CHECKSUM: usize = 8;
 /// Why a replay file could not be read or written.
 #[derive(Debug, Error)]
 pub enum FileError {
-    /// The operating system refused.
+    /// An I/O error.
     #[error("{path}: {source}")]
     Io {
         /// The file.
         path: PathBuf,
-        /// What it said.
+        /// The underlying error.
         source: std::io::Error,
     },
     /// Some other kind of file.
@@ -54,23 +54,23 @@ pub enum FileError {
         path: PathBuf,
         /// Its format.
         found: u32,
-        /// Who wrote it.
+        /// The build that wrote it.
         build: String,
     },
-    /// A replay file that is cut short or altered.
+    /// A truncated or corrupt replay file.
     #[error("{path}: damaged replay file: {how}")]
     Damaged {
         /// The file.
         path: PathBuf,
-        /// What is wrong with it.
+        /// The kind of damage.
         how: String,
     },
 }
 
-/// Writes a record. The file appears under its name only when it is complete.
+/// Writes a record atomically.
 ///
 /// # Errors
-/// The operating system refused.
+/// Writing the file failed.
 pub fn write(path: &Path, record: &Record) -> Result<(), FileError> {
     let io = |source| FileError::Io { path: path.to_owned(), source };
     let mut body = Vec::new();
@@ -84,11 +84,11 @@ pub fn write(path: &Path, record: &Record) -> Result<(), FileError> {
     write_whole(path, &bytes)
 }
 
-/// Writes any file so that it appears under its name only when it is complete. Nothing stays behind if it cannot be written. What
-/// is there and no plain file, such as `/dev/null` or a pipe, is written into and never replaced.
+/// Writes a file atomically, leaving nothing behind on failure. An existing special file, such as `/dev/null` or a
+/// pipe, is written to and never replaced.
 ///
 /// # Errors
-/// The operating system refused.
+/// Writing the file failed.
 pub fn write_whole(path: &Path, bytes: &[u8]) -> Result<(), FileError> {
     if std::fs::metadata(path).is_ok_and(|found| !found.is_file()) {
         return std::fs::write(path, bytes).map_err(|source| FileError::Io { path: path.to_owned(), source });
@@ -97,7 +97,7 @@ pub fn write_whole(path: &Path, bytes: &[u8]) -> Result<(), FileError> {
     partial.push(".partial");
     let partial = PathBuf::from(partial);
     std::fs::write(&partial, bytes).and_then(|()| std::fs::rename(&partial, path)).map_err(|source| {
-        // What is told is why it could not be written; that a rest may stay behind is no news beside that.
+        // Report the write error, even if the cleanup also fails.
         let _ = std::fs::remove_file(&partial);
         FileError::Io { path: path.to_owned(), source }
     })
@@ -106,13 +106,13 @@ pub fn write_whole(path: &Path, bytes: &[u8]) -> Result<(), FileError> {
 /// Reads a record.
 ///
 /// # Errors
-/// The file cannot be read, is no replay file, has another format, or is damaged.
+/// The file cannot be read, is not a replay file, has an unsupported format, or is damaged.
 pub fn read(path: &Path) -> Result<Record, FileError> {
     let bytes = std::fs::read(path).map_err(|source| FileError::Io { path: path.to_owned(), source })?;
     parse(path, &bytes)
 }
 
-/// Whether a file's bytes are those of a replay file, of whatever version.
+/// Returns whether the bytes are a replay file of any version.
 pub fn is_replay(bytes: &[u8]) -> bool {
     bytes.starts_with(MAGIC)
 }
@@ -146,24 +146,25 @@ fn parse(path: &Path, bytes: &[u8]) -> Result<Record, FileError> {
     Ok(record)
 }
 
-/// The record, and how many bytes it took.
+/// Decodes a body of format 4. Returns the record and the number of bytes read.
 fn format4(body: &[u8]) -> Result<(Record, usize), String> {
     let mut rest = body;
     let record = ciborium::from_reader(&mut rest).map_err(|error| match error {
         ciborium::de::Error::Semantic(_, what) => what,
-        error => format!("no CBOR: {error}"),
+        error => format!("invalid CBOR: {error}"),
     })?;
     Ok((record, body.len() - rest.len()))
 }
 
-/// The same of a file of format 3.
+/// Decodes a body of format 3. Returns the record and the number of bytes read.
 fn format3(body: &[u8]) -> Result<(Record, usize), String> {
     let (value, used) = format3::read(body)?;
     let record = value.deserialized().map_err(|ciborium::value::Error::Custom(what)| what)?;
     Ok((record, used))
 }
 
-/// The build that wrote a body of another format: it was the first thing in it before there were names, and has one since.
+/// Returns the build that wrote a body of an unsupported format: the first value before format 3, the `build` field in
+/// later ones.
 fn writer(format: u32, body: &[u8]) -> String {
     #[derive(Deserialize)]
     struct Written {
@@ -205,7 +206,7 @@ mod tests {
 
     #[cfg(unix)]
     #[test]
-    fn what_is_no_plain_file_is_not_replaced() {
+    fn a_special_file_is_not_replaced() {
         use std::os::unix::fs::FileTypeExt;
         let folder = tempfile::tempdir().expect("there is room for a folder");
         let path = folder.path().join("socket");

@@ -1,10 +1,10 @@
-//! The bridge: the schedule of a scenario on real hosts.
+//! The bridge, which runs a scenario's fault schedule on real hosts.
 //!
-//! An [`inventory`] says which real host each host of the scenario is, and how to get there. [`plan`] compiles a schedule to steps
-//! for each host, [`script`] writes them as shell that people can review, and [`run`] carries them out. What is seen there is
-//! [`observe`]d, and judged by the laws that simulated runs obey.
+//! An [`inventory`] maps each host of the scenario to a real host and says how to reach it. [`plan`] compiles a
+//! schedule into steps per host, [`script`] writes them as shell scripts for review, and [`run`] executes them.
+//! [`observe`] records what happens and checks it against the same invariants as simulated runs.
 //!
-//! Only [`run`] does anything to a host. Whatever it does the host itself takes back, should everybody else be dead.
+//! Only [`run`] changes a host. Each host rolls those changes back by itself, even if every other process has died.
 
 pub mod inventory;
 pub mod observe;

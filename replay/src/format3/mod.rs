@@ -1,8 +1,8 @@
-//! Replay files of format 3: bincode, which has neither names of fields nor of variants.
+//! Reads replay files of format 3, which use bincode and have no field or variant names.
 //!
-//! What stood in those files is written down in `types.json`, so that they open whatever the types of today look like: the body
-//! becomes a value with names, and that is read as one of today's format is. `types.json` describes files that exist. It never
-//! changes.
+//! `types.json` describes their layout, so they stay readable as the types change: the body is decoded to a value with
+//! names, which is then deserialised like the current format. `types.json` describes existing files and must never
+//! change.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -15,10 +15,10 @@ const TYPES: &str = include_str!("types.json");
 /// No record is larger; a damaged length must not make the reader allocate without bound.
 const LIMIT: usize = 256 << 20;
 
-/// The record in `body` with all names, and how many bytes it took.
+/// Decodes `body` to a value with names. Also returns the number of bytes read.
 ///
 /// # Errors
-/// What is wrong with it.
+/// The body is malformed.
 pub(crate) fn read(body: &[u8]) -> Result<(Value, usize), String> {
     let types: Types = serde_json::from_str(TYPES).map_err(|error| format!("types.json: {error}"))?;
     let config = bincode::config::standard().with_limit::<LIMIT>();
@@ -38,7 +38,7 @@ impl Types {
     }
 }
 
-/// What serde was told of a type.
+/// The serde layout of a type.
 #[derive(Deserialize)]
 #[serde(rename_all = "lowercase")]
 enum Shape {
@@ -99,7 +99,7 @@ impl<'de> Visitor<'de> for Seed<'_> {
     type Value = Value;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("what types.json says")
+        f.write_str("the type described in types.json")
     }
 
     fn visit_none<E: Error>(self) -> Result<Value, E> {
@@ -150,7 +150,7 @@ impl<'de> Visitor<'de> for Seed<'_> {
         let (name, content) = named.ok_or_else(|| Error::custom(format!("variant {number} of {}", variants.len())))?;
         match content {
             Shape::Unit => variant.unit_variant().map(|()| name.as_str().into()),
-            // A variant's fields stand in the file as those of a struct or tuple of its own would.
+            // A variant's fields are encoded like a struct or tuple.
             _ => Ok(Value::Map(vec![(name.as_str().into(), variant.newtype_variant_seed(self.types.seed(content))?)])),
         }
     }

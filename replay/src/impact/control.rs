@@ -52,7 +52,7 @@ pub(super) struct Coordination {
 }
 
 impl Control {
-    /// Takes an observation after `state` has.
+    /// Handles an observation. `state` must already include it.
     pub(super) fn observe(&mut self, seen: &Observed, state: &State) {
         let process = seen.process;
         match &seen.what {

@@ -44,7 +44,7 @@ struct Bucket {
 }
 
 impl LossCauses {
-    /// Takes an observation before `state` does, with the loss that it revealed.
+    /// Handles an observation and any loss that it revealed. Call before `state` is updated.
     pub(super) fn observe(&mut self, seen: &Observed, loss: Option<Loss>, state: &State) {
         match &seen.what {
             Observation::Down { lossy, cause } if *lossy || *cause == DownCause::DiskLost => {

@@ -81,7 +81,7 @@ impl Recorder {
         Self { clusters: Apart::new(&deployment, cluster), clients: Clients::new(scenario, &deployment, start) }
     }
 
-    /// Takes an observation. They must come in the order of time.
+    /// Handles an observation. Observations must arrive in time order.
     pub fn observe(&mut self, seen: &Observed) {
         self.clients.observe(seen);
         self.clusters.show(seen, Cluster::observe);

@@ -1,4 +1,4 @@
-//! Z-LEADERSHIP: in each epoch at most one ZooKeeper server leads, be it that it synchronises or that it is established.
+//! Z-LEADERSHIP: each epoch has at most one ZooKeeper leader, whether synchronising or established.
 
 use crate::id::ProcessId;
 use crate::laws::ledger::{Law, Ledger};
@@ -19,7 +19,7 @@ impl Leadership {
         self.leaders.iter().any(|(led, leader)| *led == epoch && *leader != process)
     }
 
-    /// A server leads in `epoch` now, at least until its learners are synchronised.
+    /// Checks a server that leads in `epoch`, from the synchronisation phase on.
     pub(in crate::laws) fn on_leading(&mut self, epoch: u32, views: Views<'_>, ledger: &mut Ledger) {
         ledger.judged(Law::Leadership, 1);
         match self.leaders.binary_search_by_key(&epoch, |(e, _)| *e) {
@@ -29,7 +29,7 @@ impl Leadership {
                 if leader != views.process {
                     ledger.breach(Law::Leadership, None, views.at, views.process, || {
                         let leader = views.roster.process_name(leader);
-                        let what = format!("{} leads in epoch {epoch}, as {leader} did", views.who());
+                        let what = format!("both {} and {leader} led in epoch {epoch}", views.who());
                         (what, views.history.summary())
                     });
                 }

@@ -1,4 +1,4 @@
-//! Z-LEGAL-MESSAGE: no ZooKeeper server gets a message that its phase declares impossible.
+//! Z-LEGAL-MESSAGE: no ZooKeeper server receives a message that is illegal in its protocol phase.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
@@ -6,15 +6,15 @@ use crate::laws::views::Views;
 pub(in crate::laws) const SOURCE: &str =
     "ZooKeeper's TLA+ specification, violatedInvariants; FollowerZooKeeperServer.commit";
 
-/// A server serves: it has come through all phases with legal messages.
+/// Counts a server that reached the serving phase without an illegal message.
 pub(in crate::laws) fn on_serving(ledger: &mut Ledger) {
     ledger.judged(Law::LegalMessage, 1);
 }
 
-/// A server got such a message.
+/// Reports an illegal message.
 pub(in crate::laws) fn on_illegal(what: &str, views: Views<'_>, ledger: &mut Ledger) {
     ledger.judged(Law::LegalMessage, 1);
     ledger.breach(Law::LegalMessage, None, views.at, views.process, || {
-        (format!("{} got {what}", views.who()), views.history.summary())
+        (format!("{} received {what}", views.who()), views.history.summary())
     });
 }

@@ -1,5 +1,5 @@
-//! Z-LOCAL-PRIMARY-ORDER: what a ZooKeeper leader proposed before b is delivered before b, wherever b is delivered. A leader
-//! numbers its proposals from 1 without gaps, so that the predecessor of each is known.
+//! Z-LOCAL-PRIMARY-ORDER: if a ZooKeeper leader proposes a before b, every server that delivers b delivers a first. A
+//! leader numbers its proposals from 1 without gaps, so each one's predecessor is known.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
@@ -7,19 +7,19 @@ use crate::laws::views::zk_deliveries::Delivery;
 
 pub(in crate::laws) const SOURCE: &str = "ZooKeeper's TLA+ specification, LocalPrimaryOrder, for all pairs";
 
-/// Judges a delivery.
+/// Checks a delivery.
 pub(in crate::laws) fn judge(delivery: &Delivery, views: Views<'_>, ledger: &mut Ledger) {
     ledger.judged(Law::LocalPrimaryOrder, 1);
     let Delivery { zxid, prev, .. } = *delivery;
     let in_order = match zxid.epoch().cmp(&prev.epoch()) {
         std::cmp::Ordering::Equal => zxid == prev.next(),
         std::cmp::Ordering::Greater => zxid.counter() == 1,
-        // An older epoch's is the business of Z-GLOBAL-PRIMARY-ORDER.
+        // Z-GLOBAL-PRIMARY-ORDER checks older epochs.
         std::cmp::Ordering::Less => true,
     };
     if !in_order {
         ledger.breach(Law::LocalPrimaryOrder, None, views.at, views.process, || {
-            (format!("{} delivers {zxid} right after {prev}", views.who()), views.history.summary())
+            (format!("{} delivered {zxid} directly after {prev}", views.who()), views.history.summary())
         });
     }
 }

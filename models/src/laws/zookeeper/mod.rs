@@ -1,4 +1,4 @@
-//! Laws of ZooKeeper: what ensembles promise.
+//! Invariants of a ZooKeeper ensemble.
 
 pub(super) mod ack_durable;
 pub(super) mod agreement;

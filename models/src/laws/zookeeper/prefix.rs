@@ -1,4 +1,4 @@
-//! Z-PREFIX: the committed histories of any two ZooKeeper servers agree on the shorter one's length.
+//! Z-PREFIX: of any two ZooKeeper servers' committed histories, one is a prefix of the other.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::zk_history::ZkHistory;
@@ -6,7 +6,7 @@ use crate::time::Instant;
 
 pub(in crate::laws) const SOURCE: &str = "ZooKeeper's TLA+ specification, PrefixConsistency";
 
-/// Judges what was compared since the last look.
+/// Checks the comparisons made since the last call.
 pub(in crate::laws) fn judge(history: &mut ZkHistory, at: Instant, ledger: &mut Ledger) {
     ledger.judged(Law::Prefix, std::mem::take(&mut history.compared));
     if history.conflicts.is_empty() {
@@ -14,8 +14,8 @@ pub(in crate::laws) fn judge(history: &mut ZkHistory, at: Instant, ledger: &mut 
     }
     for conflict in std::mem::take(&mut history.conflicts) {
         ledger.breach(Law::Prefix, None, at, conflict.process, || {
-            let what = format!("the history applied up to {} is not the committed one", conflict.zxid);
-            let digests = format!("digest {:016x} against {:016x}", conflict.digest, conflict.committed);
+            let what = format!("the history applied up to {} differs from the committed one", conflict.zxid);
+            let digests = format!("digest {:016x}, expected {:016x}", conflict.digest, conflict.committed);
             (what, format!("{digests}; {}", history.summary()))
         });
     }

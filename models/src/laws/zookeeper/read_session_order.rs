@@ -1,5 +1,5 @@
-//! Z-READ-SESSION-ORDER: the answers to one ZooKeeper session never go back in zxid, not even after a reconnect. Reads of
-//! different sessions may be stale (KAFKA-16667 is about forgetting this).
+//! Z-READ-SESSION-ORDER: the zxids in the replies to one ZooKeeper session never decrease, even after a reconnect.
+//! Reads in other sessions may be stale (overlooking this caused KAFKA-16667).
 
 use crate::id::{SessionId, Zxid};
 use crate::laws::ledger::{Law, Ledger};
@@ -8,17 +8,17 @@ use crate::laws::views::Views;
 pub(in crate::laws) const SOURCE: &str =
     "ZooKeeper's guarantees, sequential consistency; ZooKeeperServer.processConnectRequest";
 
-/// What each session has seen.
+/// The highest zxid that each session has seen.
 #[derive(Clone, Debug, Default)]
 pub(in crate::laws) struct ReadSessionOrder {
-    /// In order of the sessions.
+    /// Sorted by session.
     seen: Vec<(SessionId, Zxid)>,
-    /// Where the last answer's session stands: answers come in runs.
+    /// Index of the session of the last reply, since replies come in bursts.
     hint: usize,
 }
 
 impl ReadSessionOrder {
-    /// Judges that a session got an answer with `zxid`.
+    /// Checks a reply with `zxid` to a session.
     pub(in crate::laws) fn judge(&mut self, session: SessionId, zxid: Zxid, views: Views<'_>, ledger: &mut Ledger) {
         ledger.judged(Law::ReadSessionOrder, 1);
         if self.seen.get(self.hint).is_none_or(|(known, _)| *known != session) {
@@ -30,7 +30,8 @@ impl ReadSessionOrder {
         let (_, seen) = &mut self.seen[self.hint];
         if zxid < *seen {
             ledger.breach(Law::ReadSessionOrder, None, views.at, views.process, || {
-                let what = format!("{} is answered to {session}, which had seen {seen} already", zxid);
+                let what =
+                    format!("a reply with zxid {} went to session {session}, which had already seen {seen}", zxid);
                 (what, views.history.summary())
             });
         }

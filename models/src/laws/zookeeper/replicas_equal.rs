@@ -7,15 +7,15 @@ use crate::laws::views::pages::Pages;
 
 pub(in crate::laws) const SOURCE: &str = "ZOOKEEPER-3701; ZOOKEEPER-3114 (digest of the tree)";
 
-/// The trees that were told of.
+/// Digests of the observed data trees.
 #[derive(Clone, Debug, Default)]
 pub(in crate::laws) struct ReplicasEqual {
-    /// Digest of the first tree told of at each zxid; 0 where there is none.
+    /// Digest of the first tree observed at each zxid; 0 if there is none.
     trees: Pages<u64>,
 }
 
 impl ReplicasEqual {
-    /// Judges that a server's tree has this digest after `zxid`.
+    /// Checks the digest of a server's tree after `zxid`.
     pub(in crate::laws) fn judge(&mut self, zxid: Zxid, tree: u64, views: Views<'_>, ledger: &mut Ledger) {
         let tree = tree.max(1);
         let known = self.trees.entry(zxid.0);
@@ -26,8 +26,8 @@ impl ReplicasEqual {
         ledger.judged(Law::ReplicasEqual, 1);
         if *known != tree {
             ledger.breach(Law::ReplicasEqual, None, views.at, views.process, || {
-                let what = format!("the tree of {} after {zxid} is not that of another server", views.who());
-                (what, format!("digest {tree:016x} against {known:016x}; {}", views.history.summary()))
+                let what = format!("the data tree of {} after {zxid} differs from another server's", views.who());
+                (what, format!("digest {tree:016x}, expected {known:016x}; {}", views.history.summary()))
             });
         }
     }

@@ -1,4 +1,4 @@
-//! Z-TOTAL-ORDER: if one ZooKeeper server delivers a before b, whoever delivers b has delivered a before.
+//! Z-TOTAL-ORDER: if one ZooKeeper server delivers a before b, every server that delivers b delivers a first.
 
 use crate::laws::ledger::{Law, Ledger};
 use crate::laws::views::Views;
@@ -6,7 +6,7 @@ use crate::laws::views::zk_deliveries::Delivery;
 
 pub(in crate::laws) const SOURCE: &str = "ZooKeeper's TLA+ specification, TotalOrder";
 
-/// Judges a delivery.
+/// Checks a delivery.
 pub(in crate::laws) fn judge(delivery: &Delivery, views: Views<'_>, ledger: &mut Ledger) {
     ledger.judged(Law::TotalOrder, 1);
     let Delivery { zxid, known, lacks, alone, .. } = *delivery;
@@ -14,7 +14,7 @@ pub(in crate::laws) fn judge(delivery: &Delivery, views: Views<'_>, ledger: &mut
     ledger.breach(Law::TotalOrder, None, views.at, views.process, || {
         let how = if lacks.is_some() { "without" } else { "after" };
         let others = if lacks.is_some() { "after it" } else { "without it" };
-        let what = format!("{} delivers {zxid} {how} {other}; others delivered it {others}", views.who());
+        let what = format!("{} delivered {zxid} {how} {other}; others delivered it {others}", views.who());
         (what, views.history.summary())
     });
 }

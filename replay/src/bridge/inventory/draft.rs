@@ -1,4 +1,4 @@
-//! An inventory to start from.
+//! Generates a template inventory.
 
 use std::fmt::Write as _;
 
@@ -19,23 +19,23 @@ pub enum Over {
     Containers(Engine),
     /// Network namespaces on this machine.
     Netns,
-    /// Chaos Mesh, which does there what the bridge does elsewhere.
+    /// Kubernetes, where Chaos Mesh injects the faults instead of the bridge.
     Kubernetes,
 }
 
-/// Whether an inventory says how a process is found, so that it can be ended and paused.
+/// Returns whether the inventory must say how to find this process, so that it can be stopped and paused.
 pub(super) fn is_found(process: &Process) -> bool {
     process.is_server() || matches!(process.kind, ProcessKind::Mirror { .. })
 }
 
-/// An inventory for all hosts of a scenario. Addresses are of a range that no network has: they are to be replaced.
+/// Returns a template inventory for all hosts of a scenario, with placeholder addresses from a reserved range.
 pub fn draft(scenario: &Scenario, over: Over) -> String {
     if over == Over::Kubernetes {
         return pods(scenario);
     }
     let mut out = format!(
-        "# The real hosts of `{}`. Put in your own addresses, interfaces, units and directories.\n\
-         # Hosts that run clients only may be left out: they are left alone then.\nhosts:\n",
+        "# The real hosts of `{}`. Fill in your own addresses, interfaces, units and directories.\n\
+         # Hosts that run only clients may be omitted; they then get no faults.\nhosts:\n",
         scenario.name
     );
     let deployment = scenario.deployment();
@@ -54,7 +54,7 @@ pub fn draft(scenario: &Scenario, over: Over) -> String {
 
 fn pods(scenario: &Scenario) -> String {
     let mut out = format!(
-        "# The pods of `{}`. Put in your own: NAMESPACE/POD, or NAMESPACE/LABEL=VALUE for all pods with a label.\nhosts:\n",
+        "# The pods of `{}`. Fill in your own: NAMESPACE/POD, or NAMESPACE/LABEL=VALUE for all pods with a label.\nhosts:\n",
         scenario.name
     );
     for host in &scenario.topology.hosts {
@@ -80,14 +80,14 @@ fn write_host<'a>(
         Over::Netns => "netns",
         Over::Kubernetes => "kubernetes",
     };
-    // 198.18.0.0/15 is for benchmarks (RFC 2544): 250 hosts a subnet, the subnets of a site side by side.
+    // 198.18.0.0/15 is reserved for benchmarks (RFC 2544). Use 250 hosts per subnet and adjacent subnets per site.
     let subnet = (site % 50) * 5 + number / 250 % 5;
     writeln!(out, "  {name}:\n    {way}: {name}\n    address: 198.18.{subnet}.{}", number % 250 + 1)?;
     writeln!(out, "    interface: eth0")?;
     if has_clients {
         writeln!(
             out,
-            "    # observer: java -cp '/opt/faultline/*' Observer    # the scenario's clients, if the run is to be judged"
+            "    # observer: java -cp '/opt/faultline/*' Observer    # the scenario's clients, needed to check the run"
         )?;
     }
     let mut servers = servers.peekable();

@@ -1,4 +1,4 @@
-//! Real hosts, by the names that the scenario gives them, and a template for an inventory file.
+//! The inventory, which maps a scenario's host names to real hosts, and a template for it.
 
 mod draft;
 

@@ -1,7 +1,7 @@
-//! The history of a run on real hosts: a file of JSON lines that observers write and the verdict reads.
+//! The history of a run on real hosts: a JSON Lines file that observers write and the checker reads.
 //!
-//! The first line is the [`Header`], each other one an [`Entry`]. Entries may stand in any order, so that the files of several
-//! observers can be written one behind the other. `docs/histories.md` describes the format for whoever writes an observer.
+//! The first line is the [`Header`]; every other line is an [`Entry`]. Entries may be in any order, so the files of
+//! several observers can be concatenated. `docs/histories.md` describes the format for authors of observers.
 
 use std::collections::BTreeMap;
 
@@ -20,82 +20,82 @@ use super::words::{Partition, ProtocolError};
 
 /// Version of the format that is written. Older ones are read too.
 pub const FORMAT: u32 = 2;
-/// Nothing that happens later than this after the beginning belongs to a run.
+/// Maximum length of a run. Later entries are rejected.
 const LONGEST: Span = Span::from_secs(24 * 3_600);
 
-/// What is said once of the whole run.
+/// Metadata of the whole run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Header {
     /// [`FORMAT`].
     pub history: u32,
-    /// The text of the scenario file: the hosts, their settings, the clients, and what was done to them.
+    /// The text of the scenario file: hosts, settings, clients and faults.
     pub scenario: String,
-    /// What decided the schedule.
+    /// The seed of the fault schedule.
     pub seed: u64,
-    /// What ran.
+    /// The software versions.
     pub releases: Releases,
     /// The address of each host, by the scenario's name for it.
     pub hosts: BTreeMap<String, String>,
-    /// How times are to be taken.
+    /// The time base of the entries.
     pub clock: Clock,
-    /// What the observers could see.
+    /// The kinds of observation that the observers provide.
     pub sees: Vec<Sees>,
 }
 
-/// Releases, as the processes tell them.
+/// Software versions, as the processes report them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Releases {
-    /// Of the brokers.
+    /// The brokers' version.
     pub kafka: String,
-    /// Of the ZooKeeper servers.
+    /// The ZooKeeper servers' version.
     pub zookeeper: String,
 }
 
-/// How times are to be taken.
+/// The time base of a history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Clock {
-    /// When the observers began, in microseconds since the epoch. Nothing is older.
+    /// Start of the observation, in microseconds since the Unix epoch. No entry is older.
     pub began_us: u64,
-    /// By how many microseconds the clocks of two observers may differ.
+    /// Maximum skew between two observers' clocks, in microseconds.
     pub apart_us: u64,
 }
 
-/// A family of observations that the observers cover; see [`Sight`].
+/// A kind of observation that the observers provide; see [`Sight`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Sees {
-    /// Every record that the scenario's clients sent, read and were told of.
+    /// Every send, acknowledgement and read of the scenario's clients.
     Clients,
-    /// Znodes as somebody reads them, perhaps not every version.
+    /// Sampled znodes, possibly not every version.
     Znodes,
     /// The role of each ZooKeeper server.
     Roles,
-    /// Of each broker whether it is active controller, what it tells its clients, and under which epoch it is registered.
+    /// Each broker's controller gauge, the metadata that it serves, and its broker epoch.
     Brokers,
-    /// Starts, ends and pauses of servers.
+    /// Starts, exits and pauses of servers.
     Processes,
 }
 
-/// Something that was seen.
+/// One observed event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Entry {
-    /// When, in microseconds since the epoch.
+    /// Time of the event, in microseconds since the Unix epoch.
     pub at_us: u64,
-    /// Of whom: a process by its name in the scenario, such as `broker1`, `zk3` or `producer-london-1`. Phases and faults are told
-    /// of `run`.
+    /// The process's name in the scenario, such as `broker1`, `zk3` or `producer-london-1`. Phases and faults use
+    /// `run`.
     pub of: String,
-    /// What.
+    /// The event.
     pub saw: Saw,
 }
 
-/// The name that stands for nobody in particular.
+/// The name used for entries that belong to no process.
 pub const RUN: &str = "run";
 
-/// What can be seen from outside.
+/// An externally observable event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Saw {
@@ -107,7 +107,7 @@ pub enum Saw {
         fault: u32,
         /// Its kind, such as `cut`.
         kind: String,
-        /// All of it in words.
+        /// A full description.
         text: String,
     },
     /// A fault is over.
@@ -119,83 +119,83 @@ pub enum Saw {
     Started,
     /// It was killed.
     Killed,
-    /// It ended by itself.
+    /// It exited on its own.
     Exited {
-        /// How.
+        /// The reason.
         why: String,
     },
-    /// It was stopped by a signal and stands still.
+    /// It was paused by a signal.
     Paused,
-    /// It goes on.
+    /// It was resumed.
     Resumed,
-    /// A producer was given a record.
+    /// An application passed a record to a producer.
     Sent {
-        /// For which partition.
+        /// The partition.
         partition: Partition,
-        /// Its number, which no other record of the partition has.
+        /// The record's number, unique within the partition.
         record: u64,
     },
     /// The record was acknowledged.
     Acknowledged {
-        /// For which partition.
+        /// The partition.
         partition: Partition,
         /// Its number.
         record: u64,
-        /// Its offset, if the answer told it.
+        /// Its offset, if the response included one.
         offset: Option<u64>,
-        /// Since it was given to the producer, microseconds.
+        /// Time since the send, in microseconds.
         took_us: u64,
     },
-    /// The producer gave the record up.
+    /// The send failed or timed out.
     Failed {
-        /// For which partition.
+        /// The partition.
         partition: Partition,
         /// Its number.
         record: u64,
         /// The protocol's name of the error, such as `REQUEST_TIMED_OUT`.
         error: ProtocolError,
-        /// Whether it is certain that the record was not written, now or later.
+        /// Whether the record definitely was not written and never will be.
         certainly: bool,
     },
-    /// A consumer was told what to read.
+    /// A consumer was assigned partitions.
     Assigned {
-        /// All that it reads.
+        /// Its whole assignment.
         partitions: Vec<Partition>,
     },
     /// A consumer begins to read a partition.
     Begins {
-        /// Which.
+        /// The partition.
         partition: Partition,
-        /// At which offset.
+        /// The start offset.
         offset: u64,
     },
-    /// A consumer got records that follow each other.
+    /// A consumer received consecutive records.
     Read {
-        /// Of which partition.
+        /// The partition.
         partition: Partition,
         /// Offset of the first.
         offset: u64,
         /// Their numbers.
         records: Vec<u64>,
     },
-    /// A consumer was told where a partition ends.
+    /// A consumer received a partition's end offset.
     End {
-        /// Which.
+        /// The partition.
         partition: Partition,
         /// The offset after its last record that can be read.
         offset: u64,
     },
-    /// Somebody read a znode, or found that it is gone.
+    /// An observer read a znode, or found it deleted.
     Znode {
         /// Its path.
         path: String,
         /// The transaction that created it.
         created: Zxid,
-        /// The transaction that wrote it last; of one that is gone, the last that is known.
+        /// The transaction that last modified it; for a deleted znode, the last one known.
         zxid: Zxid,
-        /// How often it has been written since it was created.
+        /// Its data version.
         version: i32,
-        /// Its content; none if it is gone.
+        /// Its data; `None` if it was deleted.
         data: Option<String>,
         /// The session that owns it; 0 if none does.
         owner: SessionId,
@@ -207,28 +207,28 @@ pub enum Saw {
         /// The session.
         session: SessionId,
     },
-    /// A ZooKeeper server has another role, or has it in another epoch.
+    /// A ZooKeeper server's role or epoch changed.
     Role {
         /// The role.
         role: ZkRole,
-        /// The zxid of its answer. A follower's may be of an earlier epoch than the one that it serves in.
+        /// The zxid in its response. A follower's may be from an earlier epoch than the one that it serves in.
         zxid: Zxid,
     },
-    /// The gauge ActiveControllerCount of a broker.
+    /// A broker's `ActiveControllerCount` gauge.
     Controller {
         /// Whether it is 1.
         active: bool,
     },
-    /// A broker says under which epoch it is registered.
+    /// A broker reported its broker epoch.
     Registered {
         /// The epoch.
         epoch: i64,
     },
-    /// A broker tells its clients something else of a partition than before.
+    /// The metadata that a broker serves for a partition changed.
     Tells {
-        /// Of which partition.
+        /// The partition.
         partition: Partition,
-        /// Its leader; none if there is none.
+        /// Its leader, if it has one.
         leader: Option<i32>,
         /// The leader's epoch.
         leader_epoch: i32,
@@ -239,56 +239,56 @@ pub enum Saw {
     Unreachable,
 }
 
-/// The phases of a run, as a simulated one has them.
+/// The phases of a run, as in a simulated one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Phase {
-    /// The start-up is over, and faults may come.
+    /// The warm-up is over and faults may start.
     Faults,
-    /// All faults are over.
+    /// The recovery phase: all faults have ended.
     Quiet,
-    /// Producers have stopped, and consumers read what there is.
+    /// The final read: producers have stopped, and consumers read to the end.
     LastRead,
-    /// Enough was seen.
+    /// The run is complete.
     End,
 }
 
-/// A history that was read.
+/// A parsed history.
 #[derive(Clone, Debug)]
 pub struct History {
-    /// What is said of the whole run.
+    /// Metadata of the whole run.
     pub header: Header,
-    /// The scenario in it.
+    /// The scenario from the header.
     pub scenario: Scenario,
     /// Its processes.
     pub deployment: Deployment,
-    /// What was seen, in the order of time.
+    /// The entries, in time order.
     pub entries: Vec<Entry>,
 }
 
-/// What is wrong with a history.
+/// An error in a history file.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[error("{file}:{line}: {}{what}", if field.is_empty() { String::new() } else { format!("`{field}`: ") })]
 pub struct HistoryError {
-    /// The file, as it was named.
+    /// The file name as given.
     pub file: String,
     /// The line, from 1.
     pub line: usize,
-    /// The field, as `saw.sent.record`; empty if it is the line as a whole.
+    /// The field, such as `saw.sent.record`; empty if the error concerns the whole line.
     pub field: String,
-    /// What is wrong, and what would be valid.
+    /// The problem, and what would be valid.
     pub what: String,
 }
 
 impl Header {
-    /// What laws may rely on.
+    /// Returns the kinds of observation that invariants can rely on.
     pub fn sight(&self) -> Sight {
         self.sees.iter().map(|sees| sees.sight()).collect()
     }
 }
 
 impl Clock {
-    /// A wall clock's time as the laws count it.
+    /// Converts a wall-clock time to the checker's time base.
     pub fn instant(&self, at_us: u64) -> Instant {
         Instant::ZERO + Span::from_us(at_us.saturating_sub(self.began_us).min(LONGEST.as_ns() / 1_000))
     }
@@ -374,7 +374,7 @@ fn parse<T: DeserializeOwned>(line: &str) -> Result<T, LineError> {
     Ok(value)
 }
 
-/// What the form of an entry does not say.
+/// Validates what deserialisation cannot: the process name and the time.
 fn check(entry: &Entry, clock: &Clock, deployment: &Deployment) -> Result<(), (&'static str, String)> {
     if entry.of != RUN && deployment.named(&entry.of).is_none() {
         let names = || deployment.processes.iter().map(|process| process.name.as_str()).chain([RUN]);
@@ -384,10 +384,16 @@ fn check(entry: &Entry, clock: &Clock, deployment: &Deployment) -> Result<(), (&
     }
     let began = clock.began_us;
     if entry.at_us < began {
-        return Err(("at_us", format!("{} lies before the beginning, {began} (`clock.began_us`)", entry.at_us)));
+        return Err((
+            "at_us",
+            format!("{} is before the start of the history, {began} (`clock.began_us`)", entry.at_us),
+        ));
     }
     if Span::from_us((entry.at_us - began).min(u64::MAX / 1_000)) > LONGEST {
-        return Err(("at_us", format!("{} lies more than {LONGEST} after the beginning, {began}", entry.at_us)));
+        return Err((
+            "at_us",
+            format!("{} is more than {LONGEST} after the start of the history, {began}", entry.at_us),
+        ));
     }
     Ok(())
 }

@@ -1,7 +1,8 @@
-//! What was seen of real hosts, as the laws read it.
+//! Observes real hosts and checks the invariants against them.
 //!
-//! Observers write a [`history`]; [`translate`] makes the models' observations of it, and [`trial`] puts these before the jury with
-//! the phases of the run. [`watch`] leads a run that is seen as it goes on: observers get their [`tasks`], and the [`record`] grows.
+//! Observers write a [`history`]. [`translate`] converts it to the models' observations, and [`trial`] feeds those to
+//! the checker along with the run's phases. [`watch`] drives a live run: observers get their [`tasks`], and their
+//! entries go to the [`record`].
 
 mod ensemble;
 mod format1;

@@ -1,4 +1,5 @@
-//! The history as it grows: every entry goes into the file, and a moment later before a jury, which tells how the cluster is.
+//! Records a live history. Each entry is written to the file and checked shortly afterwards to track the cluster's
+//! health.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -14,30 +15,30 @@ use super::history::{Entry, Header, Phase, RUN, Saw};
 use super::trial::{Bench, Trial};
 use crate::story::roles::Roles;
 
-/// Entries of several observers are put in order before they are looked at. None comes later than this.
+/// Maximum delay of an entry. Entries are buffered for this long to merge several observers in time order.
 const LATE_US: u64 = 1_000_000;
 
-/// A history that is being written, and judged as it grows.
+/// A history that is being written and checked as it grows.
 #[derive(Debug)]
 pub struct Record {
     file: BufWriter<File>,
     trial: Trial,
     roles: Roles,
-    /// What the jury has not seen, by time and then as it came.
+    /// Entries not yet checked, by time and then by arrival.
     pending: BTreeMap<(u64, u64), Entry>,
     count: u64,
     /// End of the scenario's `phases.warm_up`, in microseconds since the epoch.
     warm_up_end_us: u64,
     zookeeper_serves: bool,
-    /// The names of the brokers, if what is stored of them is taken for what they know.
+    /// Broker names by registration path, if registrations are inferred from ZooKeeper.
     registered: BTreeMap<String, String>,
 }
 
 impl Record {
-    /// Begins it in an empty file. `scenario` and `deployment` are those of the header.
+    /// Starts a history in an empty file. `scenario` and `deployment` must match the header.
     ///
     /// # Errors
-    /// The file takes nothing.
+    /// Writing to the file failed.
     pub fn new(file: File, header: &Header, scenario: &Scenario, deployment: &Deployment) -> io::Result<Self> {
         let mut file = BufWriter::new(file);
         writeln!(file, "{}", serde_json::to_string(header)?)?;
@@ -54,7 +55,8 @@ impl Record {
         })
     }
 
-    /// Nobody reads the brokers' logs: whose registration is in ZooKeeper is taken to know of it. One that does not is not found.
+    /// Assumes that a broker knows its registration as soon as it is in ZooKeeper, because broker logs are not read. A
+    /// broker that does not know it goes undetected.
     #[must_use]
     pub fn with_registrations_from_store(mut self, deployment: &Deployment) -> Self {
         let path = |(id, process)| (format!("{BROKER_IDS}/{id}"), deployment.name(process).to_owned());
@@ -62,26 +64,26 @@ impl Record {
         self
     }
 
-    /// Something was seen of a process just now.
+    /// Records an event of a process at the current time.
     ///
     /// # Errors
-    /// The file takes nothing.
+    /// Writing to the file failed.
     pub fn see(&mut self, of: &str, saw: Saw) -> io::Result<()> {
         self.take(Entry { at_us: now_us(), of: of.to_owned(), saw })
     }
 
-    /// A phase of the run begins.
+    /// Records the start of a phase.
     ///
     /// # Errors
-    /// The file takes nothing.
+    /// Writing to the file failed.
     pub fn enter(&mut self, phase: Phase) -> io::Result<()> {
         self.see(RUN, Saw::Phase(phase))
     }
 
-    /// Takes what an observer wrote.
+    /// Records an observer's entry.
     ///
     /// # Errors
-    /// The file takes nothing.
+    /// Writing to the file failed.
     pub fn take(&mut self, entry: Entry) -> io::Result<()> {
         writeln!(self.file, "{}", serde_json::to_string(&entry)?)?;
         self.count += 1;
@@ -97,10 +99,10 @@ impl Record {
         registered.map_or(Ok(()), |entry| self.take(entry))
     }
 
-    /// Shows the jury all that is complete.
+    /// Checks all entries that are old enough to be in order, and flushes the file.
     ///
     /// # Errors
-    /// The file takes nothing.
+    /// Writing to the file failed.
     pub fn look(&mut self) -> io::Result<()> {
         let until = now_us() - LATE_US;
         let rest = self.pending.split_off(&(until, 0));
@@ -108,11 +110,11 @@ impl Record {
             self.trial.take(&entry, &mut |observed, _| self.roles.observe(observed));
         }
         self.trial.wait_until_us(until);
-        // What was seen outlives whoever writes it.
+        // Flush, so that the history survives if this process dies.
         self.file.flush()
     }
 
-    /// The jury, a second behind.
+    /// Returns the checker, which runs one second behind.
     pub fn bench(&mut self) -> &mut Bench {
         self.trial.bench()
     }
@@ -127,15 +129,15 @@ impl Record {
         Duration::from_micros(self.warm_up_end_us.saturating_sub(now_us()))
     }
 
-    /// Who fills which role.
+    /// Returns the processes' current roles.
     pub fn roles(&self) -> &Roles {
         &self.roles
     }
 
-    /// Ends it, and says how many entries it has.
+    /// Finishes the history and returns its number of entries.
     ///
     /// # Errors
-    /// The file takes nothing.
+    /// Writing to the file failed.
     pub fn finish(mut self) -> io::Result<u64> {
         self.file.flush()?;
         Ok(self.count)

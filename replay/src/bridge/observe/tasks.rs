@@ -1,7 +1,7 @@
-//! What observers are told to do: a line for each client, server or store that they look after.
+//! Observers' tasks: one line for each client, server or store that an observer runs or watches.
 //!
-//! A line is a word, then `name=value` for each setting, separated by tabs; an option of a client begins with a colon. An empty line ends
-//! them. `docs/histories.md` describes them for whoever writes an observer.
+//! A line is a keyword followed by tab-separated `name=value` settings. Client properties start with a colon. An empty
+//! line ends the list. `docs/histories.md` describes the format for authors of observers.
 
 use std::fmt::Write as _;
 use std::net::SocketAddr;
@@ -16,7 +16,7 @@ use crate::bridge::inventory::{Inventory, RealHost};
 
 pub use crate::bridge::inventory::JMX_PORT;
 
-/// The hosts of the scenario's clients. Each has an observer, which is these clients.
+/// Returns the hosts of the scenario's clients. Each has an observer, which runs those clients.
 pub fn hosts(deployment: &Deployment) -> Vec<HostId> {
     let clients = deployment.own().filter(|process| !process.is_server());
     let mut hosts: Vec<_> = clients.map(|process| process.host).collect();
@@ -50,17 +50,16 @@ pub fn unobserved_sites(scenario: &Scenario, deployment: &Deployment) -> Vec<Str
     topology.site_ids().filter_map(warning).collect()
 }
 
-/// What of a scenario observers do not know, and what comes near. A run of it can be carried out, but not judged.
+/// Lists the parts of a scenario that observers do not support, with alternatives. Such a scenario can be run but not
+/// checked.
 pub fn missing(scenario: &Scenario, deployment: &Deployment) -> Vec<String> {
     let mut missing = Vec::new();
     if !scenario.others.is_empty() {
-        missing.push("observers know one cluster: leave the others out of the scenario".to_owned());
+        missing.push("observers support only one cluster; remove the others from the scenario".to_owned());
     }
     if let Some((_, controller)) = deployment.controllers().next() {
         let name = deployment.name(controller);
-        missing.push(format!(
-            "{name}: observers read what brokers keep in ZooKeeper, and a cluster in KRaft mode has none"
-        ));
+        missing.push(format!("{name}: observers read the metadata from ZooKeeper and do not support KRaft mode"));
     }
     for Process { name, kind, .. } in &deployment.processes {
         let is_strange = match kind {
@@ -70,14 +69,15 @@ pub fn missing(scenario: &Scenario, deployment: &Deployment) -> Vec<String> {
         };
         if is_strange {
             missing.push(format!(
-                "{name}: observers are producers and consumers without a group; leave it out of the scenario"
+                "{name}: observers support only producers and consumers without a group; remove it from the \
+                 scenario"
             ));
         }
     }
     missing
 }
 
-/// The tasks of the observer of a host.
+/// Returns the task list for a host's observer.
 pub fn of_host(host: HostId, scenario: &Scenario, deployment: &Deployment, inventory: &Inventory) -> String {
     let stage = Stage { scenario, deployment, inventory };
     let mut out = String::new();
@@ -86,7 +86,7 @@ pub fn of_host(host: HostId, scenario: &Scenario, deployment: &Deployment, inven
     out
 }
 
-/// Options that are not what a file without them means.
+/// Returns the non-empty properties that differ from their defaults.
 pub fn changed(values: &[(&'static str, String)], defaults: &[(&'static str, String)]) -> Vec<(&'static str, String)> {
     values.iter().filter(|value| !defaults.contains(value) && !value.1.is_empty()).cloned().collect()
 }
@@ -102,7 +102,7 @@ impl Stage<'_> {
         self.inventory.host(self.scenario.topology.host_name(host))
     }
 
-    /// Where a server listens.
+    /// Returns the address on which a server listens.
     fn endpoint(&self, host: HostId, port: Port) -> Option<SocketAddr> {
         let real = self.real(host)?;
         Some(SocketAddr::new(*real.addresses.first()?, real.port(port)))

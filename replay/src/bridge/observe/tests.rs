@@ -1,4 +1,4 @@
-//! Small histories, in the words of an observer.
+//! Tests with small histories in the observers' format.
 
 use std::process::Command;
 use std::time::{Duration, Instant as Moment};
@@ -56,7 +56,7 @@ fn refusal(lines: &[Value]) -> String {
 }
 
 #[test]
-fn what_is_wrong_is_named_by_file_line_and_field() {
+fn errors_name_the_file_line_and_field() {
     let sent = |record: Value| json!({"sent": {"partition": "topic-0-3", "record": record}});
     let good = entry(1, "producer-london-1", &sent(json!(7)));
     assert!(read(&[header(), good.clone()]).is_ok());
@@ -72,8 +72,8 @@ fn what_is_wrong_is_named_by_file_line_and_field() {
             entry(1, "producer-london-9", &sent(json!(1))),
             "`of`: the scenario has no process `producer-london-9`; did you mean",
         ),
-        (json!({"at_us": 5, "of": "run", "saw": "started"}), "`at_us`: 5 lies before the beginning"),
-        (json!({"at_us": u64::MAX, "of": "run", "saw": "started"}), "`at_us`: 18446744073709551615 lies more than"),
+        (json!({"at_us": 5, "of": "run", "saw": "started"}), "`at_us`: 5 is before the start"),
+        (json!({"at_us": u64::MAX, "of": "run", "saw": "started"}), "`at_us`: 18446744073709551615 is more than"),
         (json!([1]), "invalid length 1"),
     ];
     for (line, expected) in bad {
@@ -91,7 +91,7 @@ fn what_is_wrong_is_named_by_file_line_and_field() {
     broken["scenario"] = json!("name: [");
     assert!(refusal(&[broken]).starts_with("h.jsonl:1: `scenario`: the scenario:"));
     assert_eq!(refusal(&[]), "h.jsonl:1: expected a history, found nothing");
-    // A line that is cut off before others, and one that is nested deeper than any real one.
+    // A truncated line that is not the last, and one that is nested too deeply.
     for (line, expected) in [("{\"at_us\":".to_owned(), "EOF"), ("[".repeat(100_000), "invalid type: sequence")] {
         let told =
             History::read("h.jsonl", &format!("{}\n{line}\n{good}", header())).expect_err("it is no entry").to_string();
@@ -185,7 +185,7 @@ fn a_healthy_cluster_still_waits_for_the_end_of_the_warm_up() {
 }
 
 #[test]
-fn an_election_is_concluded_from_the_znodes_that_one_transaction_wrote() {
+fn an_election_is_inferred_from_the_znodes_that_one_transaction_wrote() {
     let znode = |path: &str, zxid: u64, version: i32, data: &str| {
         let created = if version == 0 { zxid } else { 4 };
         json!({"znode": {"path": path, "created": created, "zxid": zxid, "version": version, "data": data, "owner": 9}})
@@ -202,7 +202,7 @@ fn an_election_is_concluded_from_the_znodes_that_one_transaction_wrote() {
     ]);
     let elected: Vec<_> =
         seen.iter().filter(|seen| matches!(seen.what, Observation::ControllerBegin { epoch: 2 })).collect();
-    // Once when both znodes are known, and once more behind the late 0 of the gauge.
+    // Once when both znodes are known, and again after the gauge's late 0.
     assert_eq!(elected.iter().map(|seen| seen.at.as_ms()).collect::<Vec<_>>(), [4, 7]);
     assert!(
         elected.iter().all(|seen| seen.process == ProcessId(6)),
@@ -213,7 +213,7 @@ fn an_election_is_concluded_from_the_znodes_that_one_transaction_wrote() {
 }
 
 #[test]
-fn what_a_broker_told_counts_as_the_version_that_says_the_same() {
+fn served_metadata_gets_the_version_of_the_matching_stored_state() {
     let state = |version: i32, isr: &[i32]| {
         let data = json!({"controller_epoch": 1, "leader": 1, "version": 1, "leader_epoch": 0, "isr": isr}).to_string();
         let path = "/brokers/topics/topic-0/partitions/3/state";
@@ -234,7 +234,7 @@ fn what_a_broker_told_counts_as_the_version_that_says_the_same() {
 }
 
 #[test]
-fn a_lost_record_is_found_and_what_nobody_saw_is_not_judged() {
+fn a_lost_record_is_found_and_unobservable_invariants_are_not_checked() {
     let partition = "topic-0-3";
     let sent = |record: u64| json!({"sent": {"partition": partition, "record": record}});
     let acknowledged = |record: u64, offset: u64| json!({"acknowledged": {"partition": partition, "record": record, "offset": offset, "took_us": 900}});
@@ -259,11 +259,11 @@ fn a_lost_record_is_found_and_what_nobody_saw_is_not_judged() {
     let broken: Vec<_> = judgement.broken().map(|(law, _)| law).collect();
     assert!(broken.contains(&"J-LOST-WRITE") || broken.contains(&"J-INCONSISTENT-OFFSETS"), "{broken:?}");
     let unjudged = judgement.reports.iter().filter(|report| matches!(report.outcome, Outcome::NotJudged(_)));
-    assert!(unjudged.count() > 40, "nobody saw replicas or the ensemble");
+    assert!(unjudged.count() > 40, "replicas and the ensemble were not observed");
 }
 
 #[test]
-fn observers_are_told_where_servers_really_are() {
+fn observer_tasks_use_the_real_addresses() {
     let scenario =
         scenarios::library::find("stretch-cluster").expect("it is built in").scenario().expect("it is valid");
     let deployment = scenario.deployment();
@@ -298,7 +298,7 @@ while read -r line; do
 done"##;
 
 #[test]
-fn what_an_observer_saw_is_put_right_by_its_clock() {
+fn entry_times_are_corrected_for_the_observers_clock_offset() {
     let header = serde_json::from_value(json!({
         "history": FORMAT, "scenario": "", "seed": 0, "releases": {"kafka": "3.6.2", "zookeeper": "3.8.4"}, "hosts": {},
         "clock": {"began_us": now_us(), "apart_us": 0}, "sees": ["brokers"],
@@ -321,7 +321,7 @@ fn what_an_observer_saw_is_put_right_by_its_clock() {
         if let Some(line) = written.lines().nth(1) {
             break serde_json::from_str(line).expect("it is JSON");
         }
-        assert!(Moment::now() < patience, "it says nothing");
+        assert!(Moment::now() < patience, "the observer wrote no entry");
     };
     assert!(watch.observers.has_said(host, "ready"));
     let apart = entry["at_us"].as_u64().expect("a time").abs_diff(before);
@@ -332,7 +332,7 @@ fn what_an_observer_saw_is_put_right_by_its_clock() {
         if let Err(error) = watch.listen(Moment::now() + Duration::from_millis(50)) {
             break error.to_string();
         }
-        assert!(Moment::now() < patience, "nobody misses it");
+        assert!(Moment::now() < patience, "the observer's exit was not noticed");
     };
     assert_eq!(error, "an observer failed, exit status: 3: out of memory");
 }

@@ -1,8 +1,8 @@
-//! Makes the models' observations of what was seen from outside.
+//! Converts history entries to the models' observations.
 //!
-//! Most of it is put into other words. Two things are concluded from what ZooKeeper keeps: who was elected controller, since an
-//! election writes `/controller` and `/controller_epoch` in one transaction; and which version of a partition's state a broker
-//! tells its clients, since its answers name the state and not the version.
+//! Most entries map directly. Two things are inferred from ZooKeeper: controller elections, which write `/controller`
+//! and `/controller_epoch` in one transaction, and the version of the partition state that a broker serves, which its
+//! responses omit.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ const SOME_BROKER: BrokerId = BrokerId(-1);
 /// Leader, leader epoch and ISR of a partition.
 type State = (Option<BrokerId>, i32, Arc<[BrokerId]>);
 
-/// Who won the last election.
+/// The winner of the last controller election.
 #[derive(Clone, Copy, Debug)]
 struct Elected {
     process: ProcessId,
@@ -33,28 +33,28 @@ struct Elected {
     denied: bool,
 }
 
-/// What an entry comes to.
+/// The observations derived from an entry.
 #[derive(Clone, Debug, Default)]
 pub struct Told {
-    /// What the laws read.
+    /// Observations for the invariants.
     pub seen: Vec<Observed>,
-    /// Who leads and which replicas are in sync, as ZooKeeper has it, in the words of leaders: for stories and figures. No leader
-    /// was asked, so that no law may read it.
+    /// Leader and ISR observations synthesised from ZooKeeper, for timelines and metrics. They did not come from the
+    /// leaders, so invariants must not use them.
     pub retold: Vec<Observed>,
 }
 
-/// Knows what has been seen so far.
+/// Converts entries to observations, keeping the state needed to do so.
 #[derive(Clone, Debug)]
 pub struct Translator {
     deployment: Deployment,
     clock: Clock,
     /// How often each process was started.
     starts: Vec<u32>,
-    /// By path, the transactions that are known to have created a znode and to have written it last.
+    /// The zxids that created and last modified each znode, by path.
     znodes: BTreeMap<String, (Zxid, Zxid)>,
     /// The stored state of each partition, with its version.
     stored: BTreeMap<TopicPartition, (State, i32)>,
-    /// What each broker tells its clients.
+    /// The metadata that each broker serves.
     told: BTreeMap<(TopicPartition, ProcessId), State>,
     controller: Option<(Zxid, BrokerId)>,
     controller_epoch: Option<(Zxid, i32)>,
@@ -63,7 +63,7 @@ pub struct Translator {
 }
 
 impl Translator {
-    /// Before the first entry.
+    /// Creates a translator for a history with no entries yet.
     pub fn new(deployment: &Deployment, clock: Clock) -> Self {
         Self {
             starts: vec![0; deployment.processes.len()],
@@ -79,12 +79,12 @@ impl Translator {
         }
     }
 
-    /// How times are taken.
+    /// Returns the history's time base.
     pub fn clock(&self) -> Clock {
         self.clock
     }
 
-    /// Puts an entry into the models' words: nothing if it tells nothing new, several observations if more follows from it.
+    /// Appends the observations for an entry: none if it has nothing new, several if more can be inferred.
     pub fn translate(&mut self, entry: &Entry, out: &mut Told) {
         let at = self.clock.instant(entry.at_us);
         let process = self.deployment.named(&entry.of).unwrap_or_default();
@@ -129,7 +129,7 @@ impl Translator {
             }
             Saw::Controller { active } => {
                 self.see(at, process, Observation::ActiveController { active: *active }, out);
-                // Who wins an election writes the znode first and sets the gauge then. A 0 in between ends nothing.
+                // An election winner writes the znode before it sets the gauge, so a 0 in between is not a resignation.
                 if let Some(elected) = self.elected.as_mut().filter(|elected| elected.process == process) {
                     let epoch = elected.epoch;
                     if std::mem::replace(&mut elected.denied, !active) && *active {
@@ -153,7 +153,7 @@ impl Translator {
         Observed { at, process, incarnation: self.starts[usize::from(process.0)].max(1), what }
     }
 
-    /// What follows from a znode's content.
+    /// Infers observations from a znode's data.
     fn conclude(&mut self, at: Instant, path: &str, data: Option<&str>, (zxid, version): (Zxid, i32), out: &mut Told) {
         if path == znode::CONTROLLER {
             let content = data.and_then(znode::decode::<ControllerZnode>);
@@ -167,7 +167,7 @@ impl Translator {
             let state = content.state(version);
             out.retold.extend(self.retell(at, partition, &state));
             self.stored.insert(partition, ((state.leader, state.leader_epoch, state.isr), version));
-            // What a broker has told goes on until it tells something else: it may be what is stored now.
+            // A broker keeps serving its last reported state, which may now match the stored one.
             let first = (partition, ProcessId(0));
             let told = self.told.range(first..=(partition, ProcessId(u16::MAX)));
             let told: Vec<_> = told.map(|((_, broker), told)| (*broker, self.served(partition, told))).collect();
@@ -177,7 +177,7 @@ impl Translator {
         }
     }
 
-    /// What the leader would say of its partition's new state.
+    /// Synthesises the leader's observations of a partition's new state.
     fn retell(&self, at: Instant, partition: TopicPartition, state: &LeaderAndIsr) -> Vec<Observed> {
         let Some(leader) = state.leader.and_then(|broker| self.deployment.broker(broker)) else { return Vec::new() };
         let LeaderAndIsr { leader_epoch, partition_epoch, .. } = *state;
@@ -199,14 +199,14 @@ impl Translator {
     fn served(&self, partition: TopicPartition, told: &State) -> Observation {
         let (leader, leader_epoch, isr) = told.clone();
         let stored = self.stored.get(&partition).filter(|(state, _)| same(state, told));
-        // The order of the ISR means nothing, but brokers keep the stored one.
+        // The ISR's order is irrelevant, but brokers keep the stored order.
         let isr = stored.map_or(isr, |((_, _, isr), _)| isr.clone());
         let partition_epoch = stored.map_or(-1, |(_, version)| *version);
         let state = ServedState { partition, leader, leader_epoch, isr, partition_epoch };
         Observation::MetadataServed { states: [state].into() }
     }
 
-    /// What only needs other words.
+    /// Converts an entry that maps directly to one observation.
     fn plain(&self, saw: &Saw, process: ProcessId) -> Option<Observation> {
         Some(match saw {
             Saw::Phase(Phase::LastRead) => Observation::LastRead,
@@ -217,7 +217,7 @@ impl Translator {
                 scope: Box::default(),
             },
             Saw::FaultEnds { fault } => Observation::FaultEnd { fault: FaultId(*fault) },
-            // A process that ends leaves what it has written to the kernel.
+            // A process exit loses no data, since the kernel has its writes.
             Saw::Killed => Observation::Down { lossy: false, cause: DownCause::Killed },
             Saw::Exited { why } => Observation::Down { lossy: false, cause: DownCause::Exited(why.as_str().into()) },
             Saw::Paused => Observation::Pause,

@@ -1,4 +1,4 @@
-//! Puts a history before the jury that judges simulated runs, phase by phase as these do.
+//! Checks a history with the same checker and phases as a simulated run.
 
 use std::hash::Hash;
 
@@ -13,23 +13,23 @@ use super::history::{Entry, Header, History, Phase, Saw};
 use super::translate::{Told, Translator};
 use crate::verdict::judge::{Judgement, Jury};
 
-/// The liveness laws are looked at this often.
+/// Interval between liveness checks.
 const BEAT: Span = Span::from_secs(1);
 
-/// A jury that sees only a part of what happens, and is led through the phases of a run.
+/// Drives a checker with limited observations through the phases of a run.
 #[derive(Clone, Debug)]
 pub struct Bench {
     jury: Jury,
     start: Instant,
     phase: Option<Phase>,
-    /// When the liveness laws are looked at next.
+    /// Time of the next liveness check.
     beat: Instant,
     now: Instant,
     quiet: Option<Instant>,
     is_settled: bool,
 }
 
-/// A run on real hosts that is being judged. Entries come in the order of time.
+/// Checks the history of a run on real hosts. Entries must arrive in time order.
 #[derive(Clone, Debug)]
 pub struct Trial {
     translator: Translator,
@@ -39,34 +39,34 @@ pub struct Trial {
     told: Told,
 }
 
-/// Where an observation comes from.
+/// The origin of an observation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Source {
-    /// Somebody saw it, and the jury has read it.
+    /// Observed directly, and checked.
     Observers,
-    /// It is [retold](Told::retold), for people only.
+    /// [Synthesised](Told::retold) from ZooKeeper, for reports only.
     Store,
 }
 
-/// What a history came to.
+/// The result of checking a history.
 #[derive(Clone, Debug)]
 pub struct Verdict {
-    /// What laws and expectations say.
+    /// Results of the invariants and expectations.
     pub judgement: Judgement,
-    /// When the start-up was over.
+    /// End of the warm-up.
     pub start: Instant,
-    /// When the faults were.
+    /// End of the last fault.
     pub quiet_since: Instant,
     /// The end of the history.
     pub ended: Instant,
-    /// How many observations it comes to.
+    /// Number of observations derived from the history.
     pub observations: u64,
-    /// Their fingerprint: what is judged alike has the same.
+    /// Fingerprint of those observations. Equal fingerprints mean equal input to the checker.
     pub fingerprint: u64,
 }
 
 impl Bench {
-    /// For a run whose start-up ends at `start`.
+    /// Creates a checker for a run whose warm-up ends at `start`.
     pub fn new(scenario: &Scenario, deployment: &Deployment, start: Instant, sight: Sight) -> Self {
         Self {
             jury: Jury::with_sight(scenario, deployment, start, sight),
@@ -79,13 +79,13 @@ impl Bench {
         }
     }
 
-    /// Takes an observation. They come in the order of time.
+    /// Checks an observation. Observations must arrive in time order.
     pub fn observe(&mut self, seen: &Observed) {
         self.wait_until(seen.at);
         self.jury.observe(seen);
     }
 
-    /// Nothing is seen until `now`.
+    /// Advances time to `now` without an observation.
     pub fn wait_until(&mut self, now: Instant) {
         while self.beat <= now {
             match self.phase {
@@ -98,7 +98,7 @@ impl Bench {
         self.now = self.now.max(now);
     }
 
-    /// A phase begins.
+    /// Starts a phase.
     pub fn enter(&mut self, phase: Phase, at: Instant) {
         self.wait_until(at);
         self.phase = Some(phase);
@@ -113,7 +113,8 @@ impl Bench {
         }
     }
 
-    /// Whether all liveness laws have held for long enough since the faults ended, or their deadline has passed.
+    /// Returns whether all liveness invariants have held long enough since the faults ended, or their deadline has
+    /// passed.
     pub fn is_settled(&self) -> bool {
         self.is_settled
     }
@@ -123,14 +124,14 @@ impl Bench {
         self.jury.waits(self.now)
     }
 
-    /// What it came to. Of a run that breaks off before its end nothing is said that would have had to come yet.
+    /// Returns the results. If the run stopped early, conditions that were not yet due are not checked.
     pub fn finish(self) -> Judgement {
         self.jury.finish(self.now, self.phase != Some(Phase::End))
     }
 }
 
 impl Trial {
-    /// A trial of a run whose start-up ends at `start`.
+    /// Creates a checker for a history whose warm-up ends at `start`.
     pub fn new(header: &Header, scenario: &Scenario, deployment: &Deployment, start: Instant) -> Self {
         Self {
             translator: Translator::new(deployment, header.clock),
@@ -141,7 +142,7 @@ impl Trial {
         }
     }
 
-    /// Takes an entry, and shows `watcher` what it comes to.
+    /// Checks an entry and passes the derived observations to `watcher`.
     pub fn take(&mut self, entry: &Entry, watcher: &mut impl FnMut(&Observed, Source)) {
         if let Saw::Phase(phase) = entry.saw {
             self.bench.enter(phase, self.translator.clock().instant(entry.at_us));
@@ -156,17 +157,17 @@ impl Trial {
         self.told.retold.drain(..).for_each(|observed| watcher(&observed, Source::Store));
     }
 
-    /// Nothing more is seen until then, in microseconds since the epoch.
+    /// Advances time to `now_us`, in microseconds since the Unix epoch.
     pub fn wait_until_us(&mut self, now_us: u64) {
         self.bench.wait_until(self.translator.clock().instant(now_us));
     }
 
-    /// The jury.
+    /// Returns the underlying checker.
     pub fn bench(&mut self) -> &mut Bench {
         &mut self.bench
     }
 
-    /// What it came to.
+    /// Returns the result.
     pub fn finish(self) -> Verdict {
         let Bench { start, quiet, now, .. } = self.bench;
         Verdict {
@@ -181,14 +182,14 @@ impl Trial {
 }
 
 impl History {
-    /// When the start-up was over; the end of the history if it never was.
+    /// Returns the end of the warm-up, or the end of the history if the warm-up never ended.
     pub fn start(&self) -> Instant {
         let faults = self.entries.iter().find(|entry| entry.saw == Saw::Phase(Phase::Faults));
         let start = faults.or(self.entries.last());
         start.map_or(Instant::ZERO, |entry| self.header.clock.instant(entry.at_us))
     }
 
-    /// Judges it, and shows `watcher` what it comes to.
+    /// Checks the history and passes each derived observation to `watcher`.
     pub fn judge(&self, watcher: &mut impl FnMut(&Observed, Source)) -> Verdict {
         let mut trial = Trial::new(&self.header, &self.scenario, &self.deployment, self.start());
         self.entries.iter().for_each(|entry| trial.take(entry, watcher));

@@ -1,7 +1,7 @@
-//! A run as it is watched: an observer on each host that has clients, and the history that they write.
+//! Live observation of a run: one observer on each host with clients, and the history that they write.
 //!
-//! An observer is a process that takes [tasks](super::tasks) and then orders on its standard input, a line each, and answers with
-//! entries of a history. A line that begins with `# ` is no entry: it is for whoever leads the run.
+//! An observer is a process that reads [tasks](super::tasks) and then commands from standard input, one per line, and
+//! writes history entries to standard output. Lines that start with `# ` are control messages, not entries.
 
 use std::collections::VecDeque;
 use std::fs::File;
@@ -16,41 +16,41 @@ use models::id::HostId;
 use super::history::{Entry, Phase};
 use super::record::{Record, now_us};
 
-/// How long everything has to hold for a start-up to be over.
+/// Time for which the cluster must be healthy before the warm-up ends.
 const STEADY: Duration = Duration::from_secs(5);
-/// The jury knows when recovery is due; this is for a jury that never ends.
+/// Upper limit on the recovery phase, in case the checker's own deadline never passes.
 const RECOVERY: Duration = Duration::from_secs(1_200);
 /// Interval between progress reports during a wait.
 const PROGRESS: Duration = Duration::from_secs(20);
-/// How long clients may take to end.
+/// Time allowed for the clients to finish.
 const LAST_READ: Duration = Duration::from_secs(120);
-/// How long an observer may take to start.
+/// Time allowed for an observer to start.
 const START: Duration = Duration::from_secs(60);
-/// How often it is asked for the time. The quickest answer counts.
+/// Number of clock probes per observer. The one with the shortest round trip is used.
 const CLOCK_QUESTIONS: usize = 5;
-/// Of what an observer says besides, so many lines are kept.
+/// Number of an observer's earlier stderr lines kept for error messages.
 const KEPT: usize = 5;
 
-/// Something that was heard.
+/// A line received from an observer or another source.
 #[derive(Debug)]
 pub enum Line {
     /// An entry of the history, as an observer wrote it.
     Entry(HostId, String),
-    /// An entry of somebody else.
+    /// An entry from another source.
     Seen(Entry),
-    /// What an observer says to whoever leads the run: `ready`, `stopped`.
+    /// A control message from an observer, such as `ready` or `stopped`.
     Said(HostId, String),
-    /// What it says for people.
+    /// A line of an observer's standard error.
     Remark(HostId, String),
 }
 
-/// An observer that runs.
+/// A running observer.
 #[derive(Debug)]
 struct Observer {
     host: HostId,
     child: Child,
     orders: ChildStdin,
-    /// How far its clock is ahead of that here, in microseconds.
+    /// Offset of its clock from the local one, in microseconds.
     ahead_us: i64,
     remarks: VecDeque<String>,
 }
@@ -70,12 +70,12 @@ impl Default for Observers {
 }
 
 impl Observers {
-    /// Where others than observers can tell something.
+    /// Returns a sender through which other sources can add lines.
     pub fn ear(&self) -> Sender<Line> {
         self.lines.0.clone()
     }
 
-    /// Starts the observer of a host. It does nothing until it is told its tasks. What it says for people goes to `log` as well.
+    /// Starts a host's observer, which idles until it receives its tasks. Its standard error is also written to `log`.
     ///
     /// # Errors
     /// The command cannot be started.
@@ -91,7 +91,7 @@ impl Observers {
             None => Line::Entry(host, line),
         });
         self.listen(remarks, move |line| {
-            // A log that takes no more is given up; the run goes on.
+            // If writing the log fails, drop the log and continue the run.
             log = log.take().filter(|mut log| writeln!(log, "{line}").is_ok());
             Line::Remark(host, line)
         });
@@ -110,11 +110,11 @@ impl Observers {
         });
     }
 
-    /// Asks an observer for the time, so that its entries can be put in order with those of others. Returns how exactly the answer is
-    /// known, in microseconds. To be called before it has tasks.
+    /// Measures an observer's clock offset, so that its entries can be ordered with others. Returns the uncertainty in
+    /// microseconds. Call before sending its tasks.
     ///
     /// # Errors
-    /// It gives no answer.
+    /// The observer does not respond.
     pub fn set_clock(&mut self, host: HostId) -> io::Result<u64> {
         let mut best: Option<(u64, i64)> = None;
         for _ in 0..CLOCK_QUESTIONS {
@@ -144,31 +144,31 @@ impl Observers {
                 Ok(Line::Remark(by, line)) => self.keep(by, line),
                 Ok(_) => {}
                 Err(_) => {
-                    return Err(io::Error::other(format!("an observer does not answer{}", self.last_words(host))));
+                    return Err(io::Error::other(format!("an observer did not respond{}", self.last_words(host))));
                 }
             }
             self.look_after()?;
         }
     }
 
-    /// Gives an order, or tasks.
+    /// Sends a command or tasks to an observer.
     ///
     /// # Errors
-    /// The observer has ended.
+    /// The observer has exited.
     pub fn tell(&mut self, host: HostId, what: &str) -> io::Result<()> {
         let Some(observer) = self.all.iter_mut().find(|observer| observer.host == host) else {
             return Err(io::Error::other("that host has no observer"));
         };
         let told = writeln!(observer.orders, "{what}").and_then(|()| observer.orders.flush());
-        told.map_err(|_| io::Error::other(format!("an observer has ended early{}", self.last_words(host))))
+        told.map_err(|_| io::Error::other(format!("an observer exited early{}", self.last_words(host))))
     }
 
-    /// Whether an observer has said that.
+    /// Returns whether an observer has sent this control message.
     pub fn has_said(&self, host: HostId, what: &str) -> bool {
         self.said.iter().any(|(by, said)| *by == host && said == what)
     }
 
-    /// Takes what is heard until then. Returns whether that was anything.
+    /// Processes incoming lines until the given time. Returns whether there were any.
     fn hear(&mut self, until: Instant, record: &mut Record) -> io::Result<bool> {
         for count in 0_u64.. {
             match self.lines.1.recv_timeout(until.saturating_duration_since(Instant::now())) {
@@ -196,7 +196,7 @@ impl Observers {
         }
     }
 
-    /// What was said before an end may be on its way still.
+    /// Collects stderr lines that may still be in the pipe after an exit.
     fn hear_last_words(&mut self) {
         while let Ok(line) = self.lines.1.recv_timeout(Duration::from_millis(200)) {
             if let Line::Remark(host, line) = line {
@@ -212,7 +212,7 @@ impl Observers {
         if lines.is_empty() { String::new() } else { format!(": {}", lines.join("; ")) }
     }
 
-    /// Whether all have ended.
+    /// Returns whether all observers have exited.
     ///
     /// # Errors
     /// One of them failed.
@@ -232,17 +232,18 @@ impl Observers {
     }
 }
 
-/// What is seen of a run, and written.
+/// The observers of a run and the history that they write.
 #[derive(Debug)]
 pub struct Watch {
-    /// Who sees it.
+    /// The observers.
     pub observers: Observers,
-    /// What they have seen.
+    /// The history.
     pub record: Record,
 }
 
 impl Watch {
-    /// Takes what observers say until then, and shows the jury all that is complete. Returns whether they said anything.
+    /// Processes the observers' output until the given time and checks the entries that are ready. Returns whether
+    /// there was any output.
     ///
     /// # Errors
     /// An observer failed, or the history cannot be written.
@@ -254,24 +255,24 @@ impl Watch {
     }
 }
 
-/// Whoever leads a watched run through its phases.
+/// Drives an observed run through its phases.
 pub trait Lead {
-    /// What is seen of it.
+    /// Returns the run's observers and history.
     fn watch(&mut self) -> &mut Watch;
 
-    /// A moment of the run, some hundredths of a second.
+    /// Advances the run by a few tens of milliseconds.
     ///
     /// # Errors
-    /// The run cannot go on.
+    /// The run cannot continue.
     fn tick(&mut self) -> io::Result<()>;
 
     /// Reports what a long wait is for.
     fn progress(&mut self, _text: &str) {}
 
-    /// Waits until something holds.
+    /// Waits until `holds` returns true.
     ///
     /// # Errors
-    /// It did not within `at_most`, or the run cannot go on.
+    /// It did not within `at_most`, or the run cannot continue.
     fn until(&mut self, what: &str, at_most: Duration, mut holds: impl FnMut(&mut Watch) -> bool) -> io::Result<()> {
         let (began, mut next_report) = (Instant::now(), PROGRESS);
         while !holds(self.watch()) {
@@ -291,11 +292,11 @@ pub trait Lead {
         Ok(())
     }
 
-    /// Waits until the scenario's `phases.warm_up` has passed and the cluster has been healthy for a while. `at_most` counts from
-    /// the end of that phase.
+    /// Waits until the scenario's `phases.warm_up` has passed and the cluster has been healthy for a while. `at_most`
+    /// counts from the end of that phase.
     ///
     /// # Errors
-    /// As of [`Lead::until`].
+    /// See [`Lead::until`].
     fn until_sound(&mut self, at_most: Duration) -> io::Result<()> {
         let mut since: Option<Instant> = None;
         let at_most = at_most + self.watch().record.warm_up_left();
@@ -306,10 +307,11 @@ pub trait Lead {
         })
     }
 
-    /// The quiet phase: waits until the cluster has recovered, or should have. Returns what it still waits for.
+    /// Runs the recovery phase: waits until the cluster has recovered or the deadline has passed. Returns the first
+    /// condition that is still unmet.
     ///
     /// # Errors
-    /// As of [`Lead::until`].
+    /// See [`Lead::until`].
     fn recover(&mut self) -> io::Result<Option<String>> {
         self.watch().record.enter(Phase::Quiet)?;
         self.until("the cluster to recover", RECOVERY, |watch| watch.record.bench().is_settled())?;
@@ -317,26 +319,26 @@ pub trait Lead {
         Ok(waits.first().map(|wait| format!("{}: {}", wait.law, wait.what)))
     }
 
-    /// The end: producers stop, and consumers read what there is.
+    /// Runs the final read: stops the producers and lets the consumers read to the end.
     ///
     /// # Errors
-    /// As of [`Lead::until`].
+    /// See [`Lead::until`].
     fn read_all(&mut self) -> io::Result<()> {
         self.watch().record.enter(Phase::LastRead)?;
         let hosts: Vec<HostId> = self.watch().observers.all.iter().map(|observer| observer.host).collect();
         hosts.iter().try_for_each(|host| self.watch().observers.tell(*host, "stop"))?;
-        self.until("the producers to end", LAST_READ, |watch| {
+        self.until("the producers to stop", LAST_READ, |watch| {
             hosts.iter().all(|host| watch.observers.has_said(*host, "stopped"))
         })?;
         hosts.iter().try_for_each(|host| self.watch().observers.tell(*host, "drain"))?;
         let deadline = Instant::now() + LAST_READ;
         while !self.watch().observers.look_after()? {
             if Instant::now() > deadline {
-                return Err(io::Error::other("the consumers do not end"));
+                return Err(io::Error::other("the consumers did not finish the final read in time"));
             }
             self.tick()?;
         }
-        // What they have written may still be in the pipes.
+        // Their output may still be in the pipes.
         while self.watch().listen(Instant::now() + Duration::from_secs(1))? {}
         self.watch().record.enter(Phase::End)
     }

@@ -1,4 +1,4 @@
-//! Names that a history has in the words of Kafka: `topic-0-3`, `REQUEST_TIMED_OUT`.
+//! Kafka's names for partitions and errors in a history: `topic-0-3`, `REQUEST_TIMED_OUT`.
 
 use std::fmt;
 
@@ -8,7 +8,7 @@ use serde::de::value::{Error, StrDeserializer};
 use serde::de::{Deserializer, Error as _, IntoDeserializer};
 use serde::{Deserialize, Serialize, Serializer};
 
-/// A partition, written as Kafka names its directory.
+/// A partition, serialised as the name of its Kafka log directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Partition(pub TopicPartition);
 
@@ -30,7 +30,9 @@ impl<'de> Deserialize<'de> for Partition {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = String::deserialize(deserializer)?;
         Self::parse(&text).ok_or_else(|| {
-            D::Error::custom(format_args!("`{text}` is no partition of the scenario; expected one like `topic-0-3`"))
+            D::Error::custom(format_args!(
+                "`{text}` is not a partition of the scenario; expected a name like `topic-0-3`"
+            ))
         })
     }
 }
@@ -41,8 +43,7 @@ impl<'de> Deserialize<'de> for Partition {
 pub struct ProtocolError(pub String);
 
 impl ProtocolError {
-    /// The same as the models know it. They have those errors that decide something; any other is as good as
-    /// `UNKNOWN_SERVER_ERROR`.
+    /// Returns the models' error code. Errors that the models do not distinguish map to `UNKNOWN_SERVER_ERROR`.
     pub fn code(&self) -> ErrorCode {
         let word = |word: &str| {
             let mut letters = word.chars();

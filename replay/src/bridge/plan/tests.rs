@@ -116,11 +116,11 @@ fn impairments_of_one_path_add_up_while_both_last() {
     let twice = Fault::Impair { route: other, netem: Netem { duplicate: share, ..Netem::default() } };
     let plan = planned(vec![(0, 10, slow(20)), (10, 10, twice), (15, 10, slow(20))]);
     let refused: Vec<u32> = plan.refused.iter().map(|refusal| refusal.fault.0).collect();
-    assert_eq!(refused, [2], "duplicates suffer no other netem beside them");
+    assert_eq!(refused, [2], "netem cannot combine duplication with other impairments");
 }
 
 #[test]
-fn a_role_is_planned_for_whoever_may_fill_it() {
+fn a_role_is_planned_for_every_possible_holder() {
     let plan = planned(vec![(10, 20, Fault::Pause { process: ProcessSelector::Controller })]);
     let line = |n, site| {
         let process = format!("broker{n}");
@@ -167,7 +167,7 @@ fn in_kraft_mode_the_controller_is_no_broker() {
 }
 
 #[test]
-fn pods_are_called_as_their_inventory_says() {
+fn pods_are_named_as_in_the_inventory() {
     let scenario = scenario("stretch-cluster");
     let text = draft(&scenario, Over::Kubernetes).replace("kafka/app-lon", "clients/app=producer");
     let options = super::pods(&scenario, &Inventory::parse("h.yaml", &text).expect("it is valid"));
@@ -198,7 +198,7 @@ fn a_host_that_is_missing_is_named_with_the_nearest_one() {
 }
 
 #[test]
-fn what_users_write_stays_text() {
+fn user_input_is_never_executed() {
     let folder = tempfile::tempdir().expect("there is room");
     let trap = folder.path().join("sprung");
     let evil = format!("'\"$(touch {0})`touch {0}`\n touch {0} #", trap.display());
@@ -218,7 +218,7 @@ fn what_users_write_stays_text() {
     let text = script("x\ntouch y", &plan.hosts[0]);
     let path = folder.path().join("script");
     std::fs::write(&path, text).expect("there is room");
-    // Without an order it says what it takes, and does nothing.
+    // Without a command, the script only prints its usage.
     let said = Command::new("sh").arg(&path).current_dir(&folder).output().expect("there is a shell");
     assert_eq!(said.status.code(), Some(2), "{said:?}");
     assert!(String::from_utf8_lossy(&said.stderr).starts_with("usage: "), "{said:?}");

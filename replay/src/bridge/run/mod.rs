@@ -1,7 +1,7 @@
-//! A plan carried out.
+//! Executes a plan on real hosts.
 //!
-//! Each host has its script and takes orders; this side has the clock. A host takes everything back when the orders end, when
-//! its connection does, or when nothing was heard of this side for [`LEASE`].
+//! Each host runs its script and accepts commands; this process keeps the time. A host rolls everything back when its
+//! input ends, its connection closes, or it receives no keep-alive for [`LEASE`].
 
 mod active;
 mod observed;
@@ -23,18 +23,18 @@ pub use observed::{Subject, is_observed, run_observed};
 pub use session::apart;
 use session::{Answer, Said, Session, What};
 
-/// How long a host waits for a sign of life before it takes everything back.
+/// Time without a keep-alive after which a host rolls everything back.
 pub const LEASE: Duration = Duration::from_secs(15);
-/// How often there is one.
+/// Interval between keep-alives.
 const SIGN_OF_LIFE: Duration = Duration::from_secs(3);
-/// How long a host may take to answer before it is given up.
+/// Timeout for a host's response.
 const PATIENCE: Duration = Duration::from_secs(12);
-/// How long a host may take to get ready, and to take everything back.
+/// Timeout for a host's preparation and for its rollback.
 const LONG_PATIENCE: Duration = Duration::from_secs(60);
-/// How often Ctrl-C is looked for.
+/// Interval between checks for Ctrl-C.
 const TICK: Duration = Duration::from_millis(100);
 
-/// What happens in a run.
+/// An event of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
 pub enum Event {
@@ -42,8 +42,8 @@ pub enum Event {
     Ready {
         /// Its name.
         host: String,
-        /// How far its clock is ahead of that here, and how exactly that is known, in milliseconds. `None` if its `date` knows whole
-        /// seconds only.
+        /// Offset of its clock from the local one and the uncertainty, in milliseconds. `None` if its `date` has only
+        /// whole seconds.
         clock_ahead_ms: Option<(i64, u64)>,
     },
     /// The clock starts.
@@ -51,55 +51,55 @@ pub enum Event {
         /// Milliseconds since the epoch.
         at: u64,
     },
-    /// A step was made or taken back.
+    /// A step was applied or rolled back.
     Step {
-        /// Where.
+        /// The host.
         host: String,
         /// Its number in the host's script.
         step: usize,
         /// The faults that it is a part of.
         faults: Vec<FaultId>,
-        /// Whether it was made, not taken back.
+        /// True if it was applied, false if it was rolled back.
         is_begin: bool,
         /// When it was due, in milliseconds since the start.
         due_ms: u64,
-        /// Between which moments it was done, in milliseconds since the start.
+        /// Earliest and latest time at which it took effect, in milliseconds since the start.
         done_ms: (u64, u64),
-        /// What it is for.
+        /// Description of the step.
         text: String,
     },
-    /// Somebody was looked for in a role.
+    /// A role was resolved to a process.
     Role {
         /// `controller`, `zk-leader` or `leader-of-topic-0-3`.
         role: String,
-        /// The process, if anybody fills it.
+        /// The process that has the role, if any.
         process: Option<String>,
     },
-    /// A phase of a run that is observed begins.
+    /// A phase of an observed run begins.
     Phase {
-        /// Which.
+        /// The phase.
         phase: Phase,
     },
-    /// A host has taken everything back, and nothing is left.
+    /// A host has rolled everything back and is clean.
     Clean {
         /// Its name.
         host: String,
     },
 }
 
-/// Why a run ended before its plan did, or left something behind.
+/// The reason why a run ended early or left changes behind.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Trouble {
-    /// Something is missing: nothing was done.
+    /// A prerequisite is missing; nothing was changed.
     #[error("{}", lines(.0))]
     Missing(Vec<String>),
     /// Ctrl-C.
     #[error("interrupted")]
     Interrupted,
-    /// A step could not be carried out, or a host is gone.
+    /// A step failed, or a host disconnected.
     #[error("{0}")]
     Failed(String),
-    /// Hosts on which something may be left.
+    /// Hosts on which changes may remain.
     #[error("{}", lines(.0))]
     Left(Vec<String>),
 }
@@ -108,26 +108,26 @@ fn lines(lines: &[String]) -> String {
     lines.join("\n")
 }
 
-/// Whom a run asks and tells.
+/// Callbacks through which a run resolves roles and reports progress.
 pub trait Desk {
-    /// Who fills a role now: the name of a process. `None` if nobody does, or nobody knows.
+    /// Returns the name of the process that currently has a role, or `None` if there is none or it is unknown.
     fn who_is(&mut self, role: &str) -> Option<String>;
-    /// Something happened.
+    /// Reports an event.
     fn tell(&mut self, event: &Event);
-    /// Whether to end early. This is asked several times a second.
+    /// Returns whether to stop early. Called several times a second.
     fn is_over(&mut self) -> bool;
-    /// Reports a warning, or what a long wait is for. It is no part of the run's output.
+    /// Reports a warning or the reason for a long wait. This is not part of the run's output.
     fn remark(&mut self, _text: &str) {}
 }
 
-/// Carries a plan out and takes everything back, whatever happens.
+/// Executes a plan and then rolls everything back, whatever happens.
 ///
 /// # Errors
-/// All that went wrong. Only after [`Trouble::Left`] something may be left on a host.
+/// Everything that went wrong. Changes may remain on a host only after [`Trouble::Left`].
 pub fn run(plan: &Plan, desk: &mut dyn Desk) -> Result<(), Vec<Trouble>> {
     let scripts = plan.hosts.iter().map(|host| (&host.host, script::script(&plan.scenario, host))).collect();
     let mut hosts = Hosts::open(scripts).map_err(|error| vec![Trouble::Failed(error.to_string())])?;
-    // What another run has done there is not ours to take back.
+    // Return without a rollback: any changes found belong to another run.
     hosts.check(desk).map_err(|trouble| vec![trouble])?;
     let mut troubles: Vec<Trouble> = Vec::new();
     troubles.extend(hosts.carry_out(plan, desk).err());
@@ -135,10 +135,10 @@ pub fn run(plan: &Plan, desk: &mut dyn Desk) -> Result<(), Vec<Trouble>> {
     if troubles.is_empty() { Ok(()) } else { Err(troubles) }
 }
 
-/// Looks whether every host has what the steps of a plan need. Changes nothing.
+/// Checks that every host has the prerequisites of its steps. Changes nothing.
 ///
 /// # Errors
-/// What is missing.
+/// The missing prerequisites.
 pub fn check(plan: &Plan, desk: &mut dyn Desk) -> Result<(), Trouble> {
     let scripts = plan.hosts.iter().map(|host| (&host.host, script::script(&plan.scenario, host))).collect();
     let mut hosts = Hosts::open(scripts).map_err(|error| Trouble::Failed(error.to_string()))?;
@@ -146,10 +146,10 @@ pub fn check(plan: &Plan, desk: &mut dyn Desk) -> Result<(), Trouble> {
     if desk.is_over() { Err(Trouble::Interrupted) } else { Ok(()) }
 }
 
-/// Takes back whatever any plan has left on the hosts, in any state, any number of times.
+/// Rolls back whatever any plan has left on the hosts. Idempotent, and safe in any state.
 ///
 /// # Errors
-/// Hosts on which something may be left.
+/// Hosts on which changes may remain.
 pub fn clean(inventory: &Inventory, desk: &mut dyn Desk) -> Result<(), Vec<Trouble>> {
     let scripts = inventory.hosts.iter().map(|host| (host, script::sweeper(host))).collect();
     let mut hosts = Hosts::open(scripts).map_err(|error| vec![Trouble::Failed(error.to_string())])?;
@@ -165,9 +165,9 @@ struct Hosts<'a> {
 struct Host<'a> {
     real: &'a RealHost,
     session: Session,
-    /// Orders without an answer, with the time at which they were given.
+    /// Unanswered commands, with their send times.
     open: VecDeque<(String, Instant)>,
-    /// What it said that was no answer.
+    /// Output lines that were not responses.
     remarks: Vec<String>,
     is_gone: bool,
 }
@@ -179,14 +179,14 @@ impl Host<'_> {
         self.open.push_back((order, Instant::now()));
     }
 
-    /// Why it is gone, as far as it said.
+    /// Returns the host's last output, to explain a disconnect.
     fn last_words(&self) -> String {
         let words = self.remarks.iter().rev().take(3).rev().cloned().collect::<Vec<_>>().join("; ");
-        if words.is_empty() { "the connection has ended".to_owned() } else { words }
+        if words.is_empty() { "the connection closed".to_owned() } else { words }
     }
 }
 
-/// An answer with the order's times.
+/// A response, with the times at which the command was sent and answered.
 struct Answered {
     host: usize,
     answer: Answer,
@@ -205,7 +205,7 @@ impl<'a> Hosts<'a> {
         Ok(Self { hosts, said })
     }
 
-    /// The next answer, if there is one within `patience`.
+    /// Returns the next response, if one arrives within the timeout.
     fn next(&mut self, patience: Duration) -> Option<Answered> {
         let until = Instant::now() + patience;
         loop {
@@ -228,14 +228,14 @@ impl<'a> Hosts<'a> {
         }
     }
 
-    /// Gives all hosts an order and waits for all answers. Hosts that give none are gone.
+    /// Sends a command to all hosts and waits for the responses. Hosts that do not respond are marked as disconnected.
     fn ask(&mut self, order: &str, patience: Duration) -> Vec<Answered> {
         let asked = self.hosts.iter_mut().filter(|host| !host.is_gone);
         asked.for_each(|host| host.order(order));
         let until = Instant::now() + patience;
         let mut answers = Vec::new();
         while self.hosts.iter().any(|host| !host.is_gone && !host.open.is_empty()) && Instant::now() < until {
-            // Signs of life may be answered in between.
+            // Responses to keep-alives may arrive in between.
             answers.extend(self.next(TICK).filter(|answered| answered.answer.order == order));
         }
         for host in self.hosts.iter_mut().filter(|host| !host.open.is_empty()) {
@@ -244,7 +244,7 @@ impl<'a> Hosts<'a> {
         answers
     }
 
-    /// Whether every host has what its steps need.
+    /// Checks each host's prerequisites, arms it and measures its clock.
     fn check(&mut self, desk: &mut dyn Desk) -> Result<(), Trouble> {
         self.look_for_needs("check")?;
         self.look_for_needs("arm")?;
@@ -259,7 +259,7 @@ impl<'a> Hosts<'a> {
         Ok(())
     }
 
-    /// Gives an order that fails where something is missing.
+    /// Sends a command that fails if a prerequisite is missing.
     fn look_for_needs(&mut self, order: &str) -> Result<(), Trouble> {
         let mut missing = Vec::new();
         for answered in self.ask(order, LONG_PATIENCE).into_iter().filter(|answered| !answered.answer.is_done) {
@@ -270,7 +270,7 @@ impl<'a> Hosts<'a> {
         if missing.is_empty() { Ok(()) } else { Err(Trouble::Missing(missing)) }
     }
 
-    /// What is to be said of hosts that have gone.
+    /// Returns a message for each disconnected host.
     fn gone(&self) -> Vec<String> {
         let gone = self.hosts.iter().filter(|host| host.is_gone);
         gone.map(|host| format!("{}: {}", host.real.name, host.last_words())).collect()
@@ -282,7 +282,7 @@ impl<'a> Hosts<'a> {
             let of_host = events(&part.steps).into_iter();
             due.extend(of_host.map(|(at, is_begin, step)| (Duration::from_nanos(at.as_ns()), host, is_begin, step)));
         }
-        // Each host's own order stays.
+        // The stable sort keeps each host's own order.
         due.sort_by_key(|(at, ..)| *at);
         let mut due = VecDeque::from(due);
         let mut cast: BTreeMap<(FaultId, String), Option<String>> = BTreeMap::new();
@@ -315,7 +315,7 @@ impl<'a> Hosts<'a> {
         }
     }
 
-    /// Tells of a step that was made or taken back.
+    /// Reports a step that was applied or rolled back.
     fn note(&self, plan: &Plan, answered: &Answered, start: Instant, desk: &mut dyn Desk) -> Result<(), Trouble> {
         let Answered { host, answer, given, at } = answered;
         let name = &self.hosts[*host].real.name;
@@ -343,19 +343,19 @@ impl<'a> Hosts<'a> {
         Ok(())
     }
 
-    /// Whether the run can go on.
+    /// Fails if the run was interrupted, or a host has disconnected or stopped responding.
     fn look_after(&self, desk: &mut dyn Desk) -> Result<(), Trouble> {
         if desk.is_over() {
             return Err(Trouble::Interrupted);
         }
         let gone = self.gone();
         if !gone.is_empty() {
-            return Err(Trouble::Failed(format!("{}; the host takes everything back by itself", gone.join("\n"))));
+            return Err(Trouble::Failed(format!("{}; the host rolls back its faults automatically", gone.join("\n"))));
         }
         let late = |host: &&Host<'_>| host.open.front().is_some_and(|(_, given)| given.elapsed() > PATIENCE);
         match self.hosts.iter().find(late) {
             Some(host) => Err(Trouble::Failed(format!(
-                "{}: no answer for {} s; without a sign of life it takes everything back by itself",
+                "{}: no response for {} s; the host rolls back its faults automatically when keep-alives stop",
                 host.real.name,
                 PATIENCE.as_secs()
             ))),
@@ -363,7 +363,7 @@ impl<'a> Hosts<'a> {
         }
     }
 
-    /// Has every host take everything back, and looks that nothing is left.
+    /// Rolls back every host and verifies that nothing remains.
     fn take_back(&mut self, desk: &mut dyn Desk) -> Result<(), Trouble> {
         let mut left: Vec<String> = Vec::new();
         let mut clean: Vec<usize> = Vec::new();
@@ -376,12 +376,13 @@ impl<'a> Hosts<'a> {
             match answer.lines.is_empty() {
                 true if clean.contains(&host) => desk.tell(&Event::Clean { host: name.clone() }),
                 true => {}
-                false => left.push(format!("{name}: this is left: {}", answer.lines.join("; "))),
+                false => left.push(format!("{name}: not rolled back: {}", answer.lines.join("; "))),
             }
         }
         left.extend(self.gone().into_iter().map(|gone| {
             format!(
-                "{gone}; it takes everything back by itself within {} s, and `sim bridge clean` looks",
+                "{gone}; the host rolls back its faults automatically within {} s; run `sim bridge clean` to \
+                 verify",
                 LEASE.as_secs() + 5
             )
         }));
@@ -390,18 +391,18 @@ impl<'a> Hosts<'a> {
 }
 
 impl Drop for Hosts<'_> {
-    /// Waits a little for those who are at work: what they leave behind is nothing then.
+    /// Waits briefly for the hosts to finish their rollback.
     fn drop(&mut self) {
         self.hosts.iter_mut().for_each(|host| host.session.close());
         let until = Instant::now() + PATIENCE;
         while self.hosts.iter().any(|host| !host.is_gone) && Instant::now() < until {
-            // Answers that nobody waits for any more.
+            // Discard late responses.
             let _ = self.next(TICK);
         }
     }
 }
 
-/// Whether somebody fills a role. All hosts get the same answer for a fault.
+/// Returns whether `holder` has its role. The role is resolved once per fault, so that all hosts agree.
 fn is_cast(
     step: &Step,
     holder: &Holder,

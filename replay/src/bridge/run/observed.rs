@@ -1,5 +1,5 @@
-//! A run that is observed: while the steps are carried out, the scenario's clients are at work, and what they and the servers show is
-//! written as a history.
+//! Runs a plan with observers: the scenario's clients run during the faults, and what they and the servers report is
+//! written to a history.
 
 use std::fs::File;
 use std::io;
@@ -20,19 +20,19 @@ use crate::bridge::observe::tasks;
 use crate::bridge::observe::watch::{Lead, Observers, Watch};
 use crate::bridge::plan::{self, Deed, Plan};
 
-/// How long topics may take to come about, and then the cluster to be sound.
+/// Timeout for creating the topics, and again for the cluster to become healthy.
 const START: Duration = Duration::from_secs(300);
-/// How often Ctrl-C is looked for.
+/// Interval between checks for Ctrl-C.
 const TICK: Duration = Duration::from_millis(50);
 
-/// What is done, and where.
+/// The inputs of an observed run.
 #[derive(Clone, Copy, Debug)]
 pub struct Subject<'a> {
     /// The scenario.
     pub scenario: &'a Scenario,
     /// Its schedule.
     pub schedule: &'a Schedule,
-    /// What decided it.
+    /// The schedule's seed.
     pub seed: u64,
     /// Its steps.
     pub plan: &'a Plan,
@@ -40,15 +40,15 @@ pub struct Subject<'a> {
     pub inventory: &'a Inventory,
 }
 
-/// Whether an inventory says how observers are started.
+/// Returns whether the inventory defines any observer.
 pub fn is_observed(inventory: &Inventory) -> bool {
     inventory.hosts.iter().any(|host| host.observer.is_some())
 }
 
-/// Carries a plan out as [`run()`] does, with observers, and writes the history of it.
+/// Executes a plan like [`run()`], with observers, and writes its history.
 ///
 /// # Errors
-/// All that went wrong. Only after [`Trouble::Left`] something may be left on a host.
+/// Everything that went wrong. Changes may remain on a host only after [`Trouble::Left`].
 pub fn run_observed(subject: &Subject<'_>, history: File, desk: &mut dyn Desk) -> Result<(), Vec<Trouble>> {
     let deployment = subject.scenario.deployment();
     let hosts = observers(subject, &deployment).map_err(|missing| vec![Trouble::Missing(missing)])?;
@@ -60,7 +60,7 @@ pub fn run_observed(subject: &Subject<'_>, history: File, desk: &mut dyn Desk) -
     leader.begin(&hosts).map_err(|error| vec![trouble(&error)])?;
     let done = run(subject.plan, &mut leader);
     if let Some(error) = leader.failed.take() {
-        // That ended the run; whatever else is told happened afterwards.
+        // This error ended the run, so report it first.
         let others = done.err().into_iter().flatten().filter(|trouble| *trouble != Trouble::Interrupted);
         return Err([trouble(&error)].into_iter().chain(others).collect());
     }
@@ -68,7 +68,7 @@ pub fn run_observed(subject: &Subject<'_>, history: File, desk: &mut dyn Desk) -
     leader.end().map_err(|error| vec![trouble(&error)])
 }
 
-/// The hosts with clients, and how the observer of each is started.
+/// Returns the hosts with clients, each of which needs an observer in the inventory.
 fn observers<'a>(subject: &Subject<'a>, deployment: &Deployment) -> Result<Vec<(HostId, &'a RealHost)>, Vec<String>> {
     let (mut found, mut missing) = (Vec::new(), tasks::missing(subject.scenario, deployment));
     for id in tasks::hosts(deployment) {
@@ -76,7 +76,8 @@ fn observers<'a>(subject: &Subject<'a>, deployment: &Deployment) -> Result<Vec<(
         match subject.inventory.host(name).filter(|host| host.observer.is_some()) {
             Some(host) => found.push((id, host)),
             None => missing.push(format!(
-                "{name}: the scenario has clients there, and the inventory no `observer`, the command that starts them"
+                "{name}: the scenario has clients on this host, but the inventory has no `observer` command to \
+                 start them"
             )),
         }
     }
@@ -87,7 +88,7 @@ fn trouble(error: &io::Error) -> Trouble {
     if error.kind() == io::ErrorKind::Interrupted { Trouble::Interrupted } else { Trouble::Failed(error.to_string()) }
 }
 
-/// Leads the run through its phases, and writes down what the bridge itself does.
+/// Drives the run through its phases and records the bridge's own actions in the history.
 struct Leader<'a> {
     subject: &'a Subject<'a>,
     desk: &'a mut dyn Desk,
@@ -121,7 +122,7 @@ impl<'a> Leader<'a> {
             let exact = observers.set_clock(*id);
             apart_us = apart_us.max(exact.map_err(|error| io::Error::other(format!("{}: {error}", host.name)))?);
         }
-        // What was left out did not happen, to the real hosts as little as to those that they are compared with.
+        // Drop skipped faults from the recorded scenario, so that simulations compared with this run skip them too.
         let Subject { scenario, schedule, seed, plan, inventory } = subject;
         let is_done = |fault: FaultId| !plan.refused.iter().any(|refusal| refusal.fault == fault);
         let done = schedule.faults.iter().filter(|timed| is_done(timed.id)).cloned();
@@ -159,23 +160,23 @@ impl<'a> Leader<'a> {
         })
     }
 
-    /// Sets the clients to work, and waits until all is well.
+    /// Starts the clients and waits until the cluster is healthy.
     fn begin(&mut self, hosts: &[(HostId, &RealHost)]) -> io::Result<()> {
         for process in self.deployment.own() {
             self.watch.record.see(&process.name, Saw::Started)?;
         }
-        // The one that makes the topics comes first: nobody else is to find them missing.
+        // Start the observer that creates the topics first, so that the others find them.
         let admin = self.subject.scenario.workload.admin;
         let others = hosts.iter().map(|(host, _)| *host).filter(|host| *host != admin);
         for host in [admin].into_iter().chain(others) {
             let tasks = tasks::of_host(host, self.subject.scenario, self.deployment, self.subject.inventory);
             self.watch.observers.tell(host, &tasks)?;
-            self.until("the clients to begin", START, |watch| watch.observers.has_said(host, "ready"))?;
+            self.until("the clients to start", START, |watch| watch.observers.has_said(host, "ready"))?;
         }
         self.until_sound(START)
     }
 
-    /// What follows the last step.
+    /// Runs the phases after the last step: recovery and the final read.
     fn end(&mut self) -> io::Result<()> {
         let end = self.subject.scenario.phases.faults.max(self.subject.schedule.end());
         while self.since_start().is_some_and(|now| now < end) {
@@ -186,11 +187,11 @@ impl<'a> Leader<'a> {
         self.recover()?;
         self.desk.tell(&Event::Phase { phase: Phase::LastRead });
         self.read_all()?;
-        // All of it is in the file before anybody reads it.
+        // Flush the history before it is read.
         self.watch.record.look()
     }
 
-    /// Writes down what a step does.
+    /// Records the effect of an event in the history.
     fn note(&mut self, event: &Event) -> io::Result<()> {
         match event {
             Event::Started { .. } => {
@@ -268,7 +269,7 @@ impl Lead for Leader<'_> {
 }
 
 impl Desk for Leader<'_> {
-    /// Who was named or can be asked goes before what was seen.
+    /// Prefers a holder that the user named or that can be queried over the observed one.
     fn who_is(&mut self, role: &str) -> Option<String> {
         let seen = || {
             let process = self.watch.record.roles().resolve(plan::role(role)?, self.deployment)?;
@@ -286,7 +287,7 @@ impl Desk for Leader<'_> {
         self.desk.tell(event);
     }
 
-    /// Called again and again while steps are carried out, and so what observers say is taken here.
+    /// Also processes the observers' output, since it is called repeatedly while steps execute.
     fn is_over(&mut self) -> bool {
         let heard = self.watch.listen(Instant::now()).and_then(|_| self.note_ended_faults());
         self.failed = self.failed.take().or(heard.err());

@@ -1,4 +1,4 @@
-//! One host: a shell there that carries out orders of one line, and answers each with one.
+//! A shell session on one host, which executes one-line commands and answers each with one line.
 
 use std::io::{self, BufRead, BufReader, Write};
 use std::process::{Child, ChildStdin, Command, Stdio};
@@ -8,10 +8,10 @@ use std::thread;
 use crate::bridge::inventory::{Inside, RealHost, Way};
 use crate::bridge::script::quoted;
 
-/// The last line of a script that is sent. No script has it.
+/// Marks the end of a script sent to a host. No script contains this line.
 const END: &str = "# end of the script #";
 
-/// What a host says.
+/// Output from a host.
 #[derive(Debug)]
 pub(super) struct Said {
     /// Its position in the plan.
@@ -21,25 +21,25 @@ pub(super) struct Said {
 
 #[derive(Debug)]
 pub(super) enum What {
-    /// An order is done, or not.
+    /// The response to a command.
     Answer(Answer),
-    /// Something else, such as an error of ssh.
+    /// Any other output, such as an ssh error.
     Remark(String),
     /// The connection has ended.
     Gone,
 }
 
-/// What became of an order.
+/// The result of a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Answer {
-    /// The order: `begin 3`.
+    /// The command, such as `begin 3`.
     pub(super) order: String,
     pub(super) is_done: bool,
-    /// What was printed, a line each.
+    /// Its output lines.
     pub(super) lines: Vec<String>,
 }
 
-/// A shell on a host. Dropped, it takes everything back and ends: its orders end with its input.
+/// A shell on a host. Dropping it closes its input, which makes it roll everything back and exit.
 #[derive(Debug)]
 pub(super) struct Session {
     child: Child,
@@ -47,28 +47,28 @@ pub(super) struct Session {
 }
 
 impl Session {
-    /// Goes to a host with its script, and listens.
+    /// Connects to a host, sends its script and starts reading its output.
     pub(super) fn open(number: usize, host: &RealHost, script: &str, to: &Sender<Said>) -> io::Result<Self> {
         let mut child =
             apart(&mut command(host)).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
-        let mut orders = child.stdin.take().ok_or_else(|| io::Error::other("no way to its input"))?;
-        let answers = child.stdout.take().ok_or_else(|| io::Error::other("no way to its output"))?;
-        let errors = child.stderr.take().ok_or_else(|| io::Error::other("no way to its errors"))?;
+        let mut orders = child.stdin.take().ok_or_else(|| io::Error::other("cannot open the shell's stdin"))?;
+        let answers = child.stdout.take().ok_or_else(|| io::Error::other("cannot open the shell's stdout"))?;
+        let errors = child.stderr.take().ok_or_else(|| io::Error::other("cannot open the shell's stderr"))?;
         listen(number, errors, to.clone(), What::Remark, None);
         listen(number, answers, to.clone(), |line| answer(&line), Some(What::Gone));
-        // A host that does not take its script is reported as gone, with what it said.
+        // A host that does not accept its script is reported as disconnected, with its output.
         let _ = write!(orders, "{script}\n{END}\n");
         Ok(Self { child, orders: Some(orders) })
     }
 
-    /// Gives an order. That nobody takes it any more is told by [`What::Gone`].
+    /// Sends a command. A closed connection is reported by [`What::Gone`].
     pub(super) fn order(&mut self, order: &str) {
         if let Some(orders) = &mut self.orders {
             let _ = writeln!(orders, "{order}").and_then(|()| orders.flush());
         }
     }
 
-    /// No more orders: the host takes back what is left and ends.
+    /// Closes the input, so that the host rolls back any remaining faults and exits.
     pub(super) fn close(&mut self) {
         self.orders = None;
     }
@@ -77,12 +77,12 @@ impl Session {
 impl Drop for Session {
     fn drop(&mut self) {
         self.close();
-        // Whoever is still at work is left at it; only what has ended is cleared away.
+        // Reap the shell if it has exited, but never interrupt a rollback.
         let _ = self.child.try_wait();
     }
 }
 
-/// Lines of a host, until it has no more to say.
+/// Forwards a host's output lines until the stream ends.
 fn listen(
     host: usize,
     from: impl io::Read + Send + 'static,
@@ -98,13 +98,13 @@ fn listen(
             }
         }
         if let Some(what) = last {
-            // Nobody listens any more, so nobody misses it.
+            // The receiver may already be gone.
             let _ = to.send(Said { host, what });
         }
     });
 }
 
-/// `begin 3 0 LINE|LINE`: an order, its exit status, and what was printed.
+/// Parses a response such as `begin 3 0 LINE|LINE`: the command, its exit status and its output.
 fn answer(line: &str) -> What {
     let mut words = line.splitn(4, ' ');
     let (Some(verb), Some(step), Some(Ok(status))) = (words.next(), words.next(), words.next().map(str::parse::<u8>))
@@ -116,16 +116,16 @@ fn answer(line: &str) -> What {
     What::Answer(Answer { order, is_done: status == 0, lines: lines.collect() })
 }
 
-/// Keeps Ctrl-C from a command: who carries orders has to live on to take everything back.
+/// Puts a command in its own process group, so that it survives Ctrl-C and can roll back.
 pub fn apart(command: &mut Command) -> &mut Command {
     #[cfg(unix)]
     std::os::unix::process::CommandExt::process_group(command, 0);
     command
 }
 
-/// The command that takes a script and orders on its standard input.
+/// Returns the command that reads a script and then commands from its standard input.
 fn command(host: &RealHost) -> Command {
-    // `read` takes no more of the input than its line, so that the orders are left for the script.
+    // `read` consumes only one line, which leaves the commands for the script.
     let serve = format!(
         "umask 077; d=/run/faultline/{name}; mkdir -p $d || exit 1; \
          while IFS= read -r l && [ \"$l\" != {end} ]; do printf '%s\\n' \"$l\"; done >$d/sent.$$; \
@@ -138,7 +138,7 @@ fn command(host: &RealHost) -> Command {
         here.args(["-c", &serve]);
         return here;
     };
-    // As root, or by sudo without a password, which forgets where one came from.
+    // Run as root, or through passwordless sudo, which drops `SSH_CONNECTION`.
     let by_sudo = quoted(&format!("CONTROL=$1; export CONTROL; {serve}"));
     let as_root =
         format!("if [ \"$(id -u)\" = 0 ]; then {serve}; else exec sudo -n sh -c {by_sudo} sh \"$SSH_CONNECTION\"; fi");
@@ -147,7 +147,7 @@ fn command(host: &RealHost) -> Command {
     there
 }
 
-/// A command of the user's, on the host.
+/// Returns a command that runs the user's `command` on the host.
 pub(super) fn command_there(host: &RealHost, command: &str) -> Command {
     let root = "s=; [ \"$(id -u)\" = 0 ] || s='sudo -n'; exec $s";
     let inside = match &host.way.inside {
@@ -169,7 +169,7 @@ pub(super) fn command_there(host: &RealHost, command: &str) -> Command {
     there
 }
 
-/// The system's own ssh, which asks nobody for a password and notices a dead connection.
+/// Returns the system's ssh command, set to never prompt for a password and to detect dead connections.
 fn ssh(destination: &str) -> Command {
     let mut ssh = Command::new("ssh");
     ssh.args(["-o", "BatchMode=yes", "-o", "ServerAliveInterval=3", "-o", "ServerAliveCountMax=3", "--", destination]);
@@ -177,7 +177,7 @@ fn ssh(destination: &str) -> Command {
 }
 
 #[test]
-fn answers_are_told_from_remarks() {
+fn responses_are_distinguished_from_other_output() {
     let answered = |order: &str, is_done, lines: &[&str]| Answer {
         order: order.to_owned(),
         is_done,

@@ -1,4 +1,4 @@
-//! Scripts at work, on a host whose programs are stand-ins that write down what they are told.
+//! Runs scripts against stub programs that log their arguments.
 
 use std::fs;
 use std::io::Write;
@@ -16,7 +16,7 @@ use super::script;
 use crate::bridge::inventory::{Engine, Inventory, Over, draft};
 use crate::bridge::plan::compile;
 
-/// Stands in for an engine with one container, and for all else that would change this machine.
+/// Stub for a container engine with one container, and for every other program that would change this machine.
 const STAND_IN: &str = r#"#!/bin/sh
 here=${0%/*} name=${0##*/}
 echo "$name $*" >>"$here/told"
@@ -33,7 +33,7 @@ esac
 const STOOD_FOR: [&str; 12] =
     ["docker", "podman", "nsenter", "id", "nft", "tc", "ip", "unshare", "flock", "setsid", "systemd-run", "systemctl"];
 
-/// Gives a script orders, and returns its answers.
+/// Sends commands to a script and returns its responses.
 fn serve(shell: &[&str], folder: &Path, text: &str, orders: &[&str]) -> Vec<String> {
     let path = folder.join("script");
     fs::write(&path, text).expect("there is room");
