@@ -3,17 +3,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use models::id::HostId;
 use models::time::Span;
 
-use super::{Deed, Does, Options, Target, deeds, write};
+use super::{Does, Exported, Options, ResolvedFault, Target, deeds, write};
 use crate::chaos::ChaosProfile;
 use crate::experiments::{Given, Severity, onto, read, recognise};
-use crate::fault::{Fault, Ports, Route};
+use crate::fault::{Fault, HostSelector, Mode, Place, Ports, Route};
 use crate::library;
-use crate::netem::Distribution;
+use crate::netem::{Distribution, Netem};
 use crate::scenario::Scenario;
-use crate::schedule::Schedule;
+use crate::schedule::{Planned, Schedule};
 use crate::units::Share;
 
-/// Schedules that go there and back for each tool, unless the variable `SEEDS` says how many.
+/// Number of schedules to round-trip for each tool, unless the variable `SEEDS` is set.
 const SEEDS: u64 = 20;
 
 fn cluster() -> Scenario {
@@ -22,7 +22,7 @@ fn cluster() -> Scenario {
     Scenario { faults: Vec::new(), chaos: Some(ChaosProfile::default()), ..scenario }
 }
 
-/// What is there twice at the same time is there once: a second cut of the same packets adds nothing.
+/// Merges overlapping intervals: a second cut of the same packets adds nothing.
 fn united(mut times: Vec<(Span, Span)>) -> Vec<(Span, Span)> {
     times.sort_unstable();
     let mut united: Vec<(Span, Span)> = Vec::new();
@@ -35,7 +35,7 @@ fn united(mut times: Vec<(Span, Span)>) -> Vec<(Span, Span)> {
     united
 }
 
-/// A fault without settings that do nothing: a correlation of a jitter that is none, the cells of an unlimited line.
+/// Removes settings that have no effect, such as a correlation without jitter or a cell size without a rate.
 fn plain(mut fault: Fault) -> Fault {
     if let Fault::Impair { netem, .. } = &mut fault {
         if netem.jitter == Span::ZERO {
@@ -52,11 +52,11 @@ fn plain(mut fault: Fault) -> Fault {
     fault
 }
 
-/// What a schedule means, whichever faults say it: who is hit by what, and when.
-fn meaning(deeds: &[Deed]) -> BTreeMap<String, Vec<(Span, Span)>> {
+/// Returns the intervals of each effect on each target, regardless of which faults cause it.
+fn meaning(deeds: &[ResolvedFault]) -> BTreeMap<String, Vec<(Span, Span)>> {
     let mut all: BTreeMap<String, Vec<(Span, Span)>> = BTreeMap::new();
-    let mut add = |text: String, deed: &Deed| {
-        // What is over at once has no end of its own.
+    let mut add = |text: String, deed: &ResolvedFault| {
+        // An instantaneous fault has no separate end.
         let momentary = ["ResetConnections", "DeleteController", "Restart"].iter().any(|word| text.contains(word));
         all.entry(text).or_default().push((deed.at, if momentary { deed.at } else { deed.end }));
     };
@@ -64,7 +64,7 @@ fn meaning(deeds: &[Deed]) -> BTreeMap<String, Vec<(Span, Span)>> {
         match &deed.does {
             Does::Packets { pairs, fault } => {
                 let ports = super::deeds::ports(fault);
-                // Packets of either side are meant, so each side and port may be a fault of its own.
+                // Ports on either side match, so each side and port may become a separate fault.
                 let src = ports.src.iter().map(|port| Ports { src: vec![*port], ..Ports::default() });
                 let dst = ports.dst.iter().map(|port| Ports { dst: vec![*port], ..Ports::default() });
                 let mut each: Vec<Ports> = src.chain(dst).collect();
@@ -74,7 +74,7 @@ fn meaning(deeds: &[Deed]) -> BTreeMap<String, Vec<(Span, Span)>> {
                 for ports in each {
                     let fault = plain(fault.with_route(|route| *route = Route { ports, ..Route::default() }));
                     let both_ends = matches!(fault, Fault::ResetConnections(_));
-                    // Both ends of a connection are told, whichever sent first.
+                    // Both ends of a connection are reset, whichever sent first.
                     let pair = |(a, b): &(HostId, HostId)| if both_ends { (*a.min(b), *a.max(b)) } else { (*a, *b) };
                     pairs.iter().for_each(|one| add(format!("{:?} {fault:?}", pair(one)), deed));
                 }
@@ -87,7 +87,7 @@ fn meaning(deeds: &[Deed]) -> BTreeMap<String, Vec<(Span, Span)>> {
     all.into_iter().map(|(what, times)| (what, united(times))).collect()
 }
 
-/// The schedule in whole seconds, since some tools know no others.
+/// Rounds the schedule up to whole seconds, which some tools require.
 fn in_seconds(mut schedule: Schedule) -> Schedule {
     let rounded = |span: Span| Span::from_secs(span.as_ns().div_ceil(1_000_000_000));
     for timed in &mut schedule.faults {
@@ -96,7 +96,7 @@ fn in_seconds(mut schedule: Schedule) -> Schedule {
     schedule
 }
 
-/// How hosts are called outside, and who is meant by that: by addresses, which some tools want.
+/// Names hosts by IP address, as some tools require, and returns the mapping in both directions.
 fn called(scenario: &Scenario) -> (Options, Given) {
     let hosts = || {
         scenario
@@ -108,7 +108,7 @@ fn called(scenario: &Scenario) -> (Options, Given) {
     (Options { names, ..Options::default() }, Given { targets: hosts().collect(), ..Given::default() })
 }
 
-/// The schedule without the faults of which an export says that the tool does them otherwise or not at all.
+/// Returns the schedule without the faults that the export skips or approximates.
 fn sayable(target: Target, scenario: &Scenario, mut schedule: Schedule, options: &Options) -> Schedule {
     loop {
         let told = write(target, scenario, &schedule, options).notes;
@@ -127,10 +127,10 @@ fn sayable(target: Target, scenario: &Scenario, mut schedule: Schedule, options:
     }
 }
 
-/// Exports and imports what `seed` draws; returns how many faults came back, and of how many.
+/// Exports and re-imports the schedule of `seed`. Returns the number of faults that round-trip, and the total.
 fn there_and_back(target: Target, file: &str, scenario: &Scenario, seed: u64) -> (usize, usize) {
     let drawn = Schedule::draw(scenario, seed);
-    let by_address = matches!(target, Target::ChaosBlade | Target::Toxiproxy);
+    let by_address = target == Target::ChaosBlade;
     let (options, given) = if by_address { called(scenario) } else { Default::default() };
     let timed = if by_address { in_seconds(drawn.clone()) } else { drawn.clone() };
     let schedule = sayable(target, scenario, timed, &options);
@@ -138,7 +138,7 @@ fn there_and_back(target: Target, file: &str, scenario: &Scenario, seed: u64) ->
         return (0, drawn.faults.len());
     }
     let text = write(target, scenario, &schedule, &options).text;
-    let tool = recognise(file, &text).unwrap_or_else(|| panic!("{target:?} {seed}: nobody's\n{text}"));
+    let tool = recognise(file, &text).unwrap_or_else(|| panic!("{target:?} {seed}: format not recognised\n{text}"));
     let experiment = read(tool, &text, &given).unwrap_or_else(|problem| panic!("{seed}: {problem}\n{text}"));
     let wrong: Vec<_> = experiment
         .steps
@@ -165,10 +165,10 @@ fn there_and_back(target: Target, file: &str, scenario: &Scenario, seed: u64) ->
     (schedule.faults.len(), drawn.faults.len())
 }
 
-/// Sends schedules there and back; at least so many percent of the faults have to come back, the others have to be told.
+/// Asserts that at least `percent` of the faults round-trip. The others must have a note.
 fn comes_back(target: Target, file: &str, percent: usize) {
     let scenario = cluster();
-    #[expect(clippy::disallowed_methods, reason = "whoever runs the test says how much it does")]
+    #[expect(clippy::disallowed_methods, reason = "the number of seeds is set from outside")]
     let seeds = std::env::var("SEEDS").map_or(SEEDS, |seeds| seeds.parse().unwrap());
     let (mut back, mut all) = (0, 0);
     for seed in 0..seeds {
@@ -179,40 +179,63 @@ fn comes_back(target: Target, file: &str, percent: usize) {
     assert!(back * 100 >= all * percent, "{target:?}: {back} of {all}");
 }
 
-// Most roles are known to nobody outside, most disks are not prepared, and a proxy does not know who connects.
+// The floors are low because most roles are only known at run time and most disks are not prepared for faults.
 
 #[test]
-fn a_shell_script_says_what_the_schedule_says() {
+fn a_shell_export_round_trips() {
     comes_back(Target::Shell, "x.sh", 40);
 }
 
 #[test]
-fn chaos_mesh_is_told_what_the_schedule_says() {
+fn a_chaos_mesh_export_round_trips() {
     comes_back(Target::ChaosMesh, "x.yaml", 30);
 }
 
 #[test]
-fn the_chaos_toolkit_is_told_what_the_schedule_says() {
+fn a_chaos_toolkit_export_round_trips() {
     comes_back(Target::ChaosToolkit, "x.json", 40);
 }
 
 #[test]
-fn pumba_is_told_what_the_schedule_says() {
+fn a_pumba_export_round_trips() {
     comes_back(Target::Pumba, "x.sh", 30);
 }
 
 #[test]
-fn chaosblade_is_told_what_the_schedule_says() {
+fn a_chaosblade_export_round_trips() {
     comes_back(Target::ChaosBlade, "x.sh", 20);
 }
 
+/// A proxy affects every client of one port, so Toxiproxy only approximates faults and none of them round-trips.
 #[test]
-fn toxiproxy_is_told_what_the_schedule_says() {
-    comes_back(Target::Toxiproxy, "x.sh", 0);
+fn toxiproxy_gets_a_toxic_for_each_fault_that_it_can_express() {
+    let scenario = cluster();
+    let broker = Place::Host(HostSelector::Host(scenario.cluster.kafka.brokers[0].host));
+    let route = || Route { from: vec![broker], ..Route::default() };
+    let impair = |netem| Fault::Impair { route: route(), netem };
+    for (fault, toxic) in [
+        (impair(Netem::delay(Span::from_ms(100))), Some("-t latency -a latency=100 -a jitter=0")),
+        (impair(Netem { rate: Some(8_000_000), ..Netem::default() }), Some("-t bandwidth -a rate=1000")),
+        (Fault::Cut { route: route(), mode: Mode::Silent }, Some("-t timeout -a timeout=0")),
+        (Fault::Cut { route: route(), mode: Mode::Reset }, Some("-t reset_peer -a timeout=0")),
+        (Fault::ResetConnections(route()), Some("-t reset_peer -a timeout=0")),
+        (impair(Netem::loss(Share::from_ppm(100_000))), None),
+    ] {
+        let schedule = Schedule::new(vec![Planned::new(Span::ZERO, Span::from_secs(10), fault)]);
+        let Exported { text, notes } = write(Target::Toxiproxy, &scenario, &schedule, &Options::default());
+        assert_eq!(notes.iter().any(|note| note.missing), toxic.is_none(), "{notes:?}");
+        let Some(toxic) = toxic else {
+            assert!(!text.contains("toxic add"), "{text}");
+            continue;
+        };
+        let add = format!("toxiproxy-cli toxic add --downstream -n fault-1-down {toxic} broker1");
+        let remove = "toxiproxy-cli toxic remove -n fault-1-down broker1";
+        assert!(text.ends_with(&format!("{add}\nsleep 10\n{remove}\n")), "{text}");
+    }
 }
 
 #[test]
-fn what_a_tool_cannot_say_is_told() {
+fn faults_that_a_tool_cannot_express_are_reported() {
     let scenario = cluster();
     let schedule = Schedule::draw(&scenario, 3);
     for (word, target) in Target::WORDS {
