@@ -1,18 +1,18 @@
-//! What a name says of its bearer: `my-kafka-0`, `zk-hs`, `kafka-ui`.
+//! Infers a process's role from names such as `my-kafka-0`, `zk-hs` and `kafka-ui`.
 
 /// A kind of server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     Broker,
     ZooKeeper,
-    /// A controller of KRaft mode on a machine of its own.
+    /// A dedicated KRaft controller.
     Controller,
 }
 
 const ZOOKEEPER_WORDS: &[&str] = &["zookeeper", "quorumpeer", "zk"];
 const BROKER_WORDS: &[&str] = &["kafka", "broker"];
 
-/// What a name says of its bearer: `my-kafka-0`, `zk-hs`.
+/// Returns the kind of server that a name such as `my-kafka-0` or `zk-hs` suggests.
 pub(super) fn kind_of(name: &str) -> Option<Kind> {
     if is_companion(name) {
         return None;
@@ -23,28 +23,28 @@ pub(super) fn kind_of(name: &str) -> Option<Kind> {
     if has(ZOOKEEPER_WORDS) { Some(Kind::ZooKeeper) } else { has(BROKER_WORDS).then_some(Kind::Broker) }
 }
 
-/// Programs that stand beside a cluster and bear its name: `kafka-ui`, `zookeeper-exporter`.
+/// Words of companion programs that are named after the cluster: `kafka-ui`, `zookeeper-exporter`.
 const COMPANIONS: &[&str] = &[
     "ui", "exporter", "connect", "rest", "manager", "producer", "consumer", "client", "operator", "init", "setup",
     "topics", "registry", "streams", "lag", "monitor", "console", "cli", "forward",
 ];
 
-/// Programs that are no servers of a cluster, whatever else their names say.
+/// Words of programs that are never servers of a cluster, whatever else is in their names.
 const OTHERS: &[&str] = &["prometheus", "grafana", "jaeger", "tcpdump", "iperf", "connect", "ksqldb", "registry"];
-/// Words by which people tell the parts of a cluster from one another.
+/// Words that commonly distinguish the sites of a cluster.
 const PLACES: &[&str] = &["west", "east", "north", "south", "central"];
 
-/// The words of a name.
+/// Splits a name into words.
 pub(super) fn parts(name: &str) -> impl Iterator<Item = &str> + Clone {
     name.split(['-', '_', '.'])
 }
 
-/// Whether a name says in which part of a cluster its bearer is.
+/// Whether a name indicates a site.
 pub(super) fn says_where(name: &str) -> bool {
     parts(name).any(|part| PLACES.contains(&part))
 }
 
-/// Whether a name is that of a program that works with a cluster and is none of its servers.
+/// Whether a name is that of a companion program rather than a server.
 pub(super) fn is_companion(name: &str) -> bool {
     let name = name.to_lowercase();
     let mut parts = name.split(|c: char| !c.is_ascii_alphabetic());
@@ -55,7 +55,8 @@ pub(super) fn is_companion(name: &str) -> bool {
         && parts.any(|part| COMPANIONS.contains(&part) || COMPANIONS.contains(&part.trim_end_matches('s')))
 }
 
-/// Whether a name or a label is that of an application in a role, `producer` or `consumer`: `app=order-producer`.
+/// Whether a name or label, such as `app=order-producer`, suggests an application with this role (`producer` or
+/// `consumer`).
 pub(super) fn is_client(name: &str, role: &str) -> bool {
     let name = name.to_lowercase();
     let has =
@@ -63,12 +64,12 @@ pub(super) fn is_client(name: &str, role: &str) -> bool {
     has(role) && !["exporter", "lag", "monitor", "ui"].into_iter().any(has)
 }
 
-/// Whether a name says that its bearer is a broker or a ZooKeeper server.
+/// Whether a name suggests a broker or a ZooKeeper server.
 pub(super) fn is_kafkas(name: &str) -> bool {
     kind_of(name).is_some()
 }
 
-/// The number in a name: that behind the word for what it is, else the last one.
+/// Returns the number that follows the role word in a name, or else its trailing number.
 pub(super) fn number_of(name: &str, kind: Kind) -> Option<u32> {
     let name = name.to_lowercase();
     let words = match kind {

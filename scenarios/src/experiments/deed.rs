@@ -1,4 +1,4 @@
-//! What one action of a tool does.
+//! The effect of one action of a chaos tool.
 
 use models::time::Span;
 
@@ -6,39 +6,39 @@ use super::step::{NO_HOST, Remark, Severity, Whom};
 use super::timeline::Effect;
 use crate::fault::Fault;
 
-/// Why load on memory is not simulated.
-pub(super) const MEMORY: &str = "no process has a heap in the models: what a limit on memory does is a `kill`";
-/// How much longer each read and fsync takes on a busy disk.
+/// Reason for skipping memory stress.
+pub(super) const MEMORY: &str = "memory use is not simulated; use `kill` for the effect of a memory limit";
+/// Extra latency of each read and fsync on a busy disk.
 const BUSY_DISK: Span = Span::from_ms(10);
 
-/// Faults, how they differ from what the tool does, and what is to be said about the action.
+/// The faults that an action causes, how they differ from the real tool's, and remarks on the action.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Deed {
     pub effects: Vec<Effect>,
     pub differences: Vec<String>,
     pub remarks: Vec<Remark>,
-    /// How long, where the action decides it and nobody else.
+    /// Fixed duration, if the action itself determines it.
     pub length: Option<Span>,
 }
 
 impl Deed {
-    /// A fault of somebody, or of all packets that he sends.
+    /// Creates a fault on a target, or on all packets that it sends.
     pub(super) fn one(fault: Fault, whom: Whom) -> Self {
         Self::on(fault, whom, Whom::default())
     }
 
-    /// A fault of the packets between two ends.
+    /// Creates a fault on the packets between two targets.
     pub(super) fn on(fault: Fault, whom: Whom, toward: Whom) -> Self {
         Self { effects: vec![Effect { fault, whom, toward }], ..Self::default() }
     }
 
-    /// A disk that others keep busy.
+    /// Creates a fault for a disk under load from other processes.
     pub(super) fn busy_disk(whom: Whom) -> Self {
         let fault = Fault::SlowDisk { host: NO_HOST, read: BUSY_DISK, sync: BUSY_DISK };
-        Self::one(fault, whom).differs("each read and fsync takes 10ms longer on a busy disk")
+        Self::one(fault, whom).differs("disk load is simulated as 10ms of extra latency per read and fsync")
     }
 
-    /// It is over after this time, whatever else is said.
+    /// Sets a fixed duration that overrides any other.
     pub(super) fn lasting(mut self, length: Span) -> Self {
         self.length = Some(length);
         self

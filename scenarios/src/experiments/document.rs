@@ -1,4 +1,4 @@
-//! Objects in YAML or JSON, with what is said about their fields.
+//! Helpers for reading YAML or JSON resources and reporting on their fields.
 
 use std::borrow::Cow;
 
@@ -7,20 +7,19 @@ use super::{Given, Problem};
 use crate::nearest::nearest;
 use crate::yaml::node::{self, Node, Position, Value};
 
-/// A file of objects, and what was found in it.
+/// A file of resources, with the steps and faults found in it so far.
 pub(super) struct Source<'a> {
     lines: Vec<&'a str>,
     pub steps: Vec<Step>,
     pub hits: Vec<Hit>,
 }
 
-/// All documents of a file.
+/// Parses all documents of a file.
 pub(super) fn documents(text: &str) -> Result<Vec<Node>, Problem> {
     node::documents(text).map_err(|(at, text)| Problem { line: at.line, text })
 }
 
-/// The text as its author means it: without the fence that a file brings along which was copied from a page of Markdown, and without
-/// the comments that some put in front of JSON. Lines stay where they are.
+/// Removes artefacts of copying: a Markdown code fence, and `//` comments in front of JSON. Line numbers are preserved.
 pub(crate) fn as_meant(text: &str) -> Cow<'_, str> {
     let first = text.trim_start();
     let is_commented = first.starts_with("//") && text.lines().any(|line| line.starts_with(['{', '[']));
@@ -39,7 +38,7 @@ pub(crate) fn as_meant(text: &str) -> Cow<'_, str> {
     Cow::Owned(with_whole_characters(&kept).into_owned())
 }
 
-/// The text as YAML reads it: JSON writes a character beyond U+FFFF as two escapes, of which YAML takes none.
+/// Decodes surrogate pairs. JSON writes characters beyond U+FFFF as two escapes, which YAML does not accept.
 fn with_whole_characters(text: &str) -> Cow<'_, str> {
     let is_json = text.trim_start().starts_with(['{', '[']);
     if !is_json || !(text.contains("\\ud") || text.contains("\\uD")) {
@@ -52,7 +51,7 @@ fn with_whole_characters(text: &str) -> Cow<'_, str> {
         let character = pair.and_then(|(high, low)| char::decode_utf16([high, low]).next()?.ok());
         let character = character.filter(|c| u32::from(*c) > 0xffff);
         whole.push_str(&rest[..at]);
-        // An escaped backslash begins no other escape.
+        // An escaped backslash does not start another escape.
         let length = if character.is_some() { 12 } else { 1 + rest[at + 1..].chars().next().map_or(0, char::len_utf8) };
         match character {
             Some(character) => whole.push(character),
@@ -65,7 +64,7 @@ fn with_whole_characters(text: &str) -> Cow<'_, str> {
 }
 
 #[test]
-fn what_copying_leaves_behind_is_no_part_of_a_file() {
+fn code_fences_and_leading_comments_are_removed() {
     assert_eq!(as_meant("```yaml\na: 1\n```\nmore"), "\na: 1\n\n");
     assert_eq!(as_meant("// today\n[1]\n// end"), "\n[1]\n// end");
     assert_eq!(as_meant("a: 1\n```\n"), "a: 1\n```\n");
@@ -78,7 +77,7 @@ fn pairs_of_escapes_are_one_character() {
     assert_eq!(with_whole_characters("echo '\\ud83d\\udc69'"), "echo '\\ud83d\\udc69'");
 }
 
-/// The text with the values that templates ask for: `{{ .Values.latency }}`, by its last word.
+/// Substitutes template values such as `{{ .Values.latency }}`, matched by their full name or its last component.
 pub(super) fn filled(text: &str, given: &Given) -> String {
     if !text.contains("{{") {
         return text.to_owned();
@@ -105,13 +104,13 @@ impl<'a> Source<'a> {
         Self { lines: text.lines().collect(), steps: Vec::new(), hits: Vec::new() }
     }
 
-    /// Whether a value stands in quotes: a number that does not is no text for a strict reader.
+    /// Whether the value at `at` is quoted. A strict parser does not accept an unquoted number as a string.
     pub(super) fn is_quoted(&self, at: Position) -> bool {
         let line = self.lines.get(at.line.saturating_sub(1));
         line.and_then(|line| line.chars().nth(at.column.saturating_sub(1))).is_some_and(|c| "\"'|>".contains(c))
     }
 
-    /// Says something about a line.
+    /// Adds a remark about a line.
     pub(super) fn remark(&mut self, at: Position, severity: Severity, text: impl Into<String>) {
         let remark = Remark { severity, text: text.into() };
         let words = super::shortened(self.lines.get(at.line.saturating_sub(1)).copied().unwrap_or_default());
@@ -131,25 +130,25 @@ impl<'a> Source<'a> {
         self.remark(at, Severity::Warning, text);
     }
 
-    /// Notes what became of an object.
+    /// Records the outcome of importing a resource.
     pub(super) fn step(&mut self, at: Position, words: impl Into<String>, verdict: Verdict) {
         let words = super::shortened(&words.into());
-        // What it does was noted just before.
+        // Its faults were recorded just before.
         self.hits.iter_mut().rev().take_while(|hit| hit.words.is_empty()).for_each(|hit| hit.words.clone_from(&words));
         self.steps.push(Step { line: at.line, words, verdict, remarks: Vec::new() });
     }
 
-    /// An object that does nothing to a cluster, or that of a tool's own `group` in which there is no such kind.
+    /// Records a resource that injects nothing. An unknown kind in the tool's own API `group` is an error.
     pub(super) fn other_kind(&mut self, object: &Node, group: &str, kind: &str, known: &[&str]) {
         let at = object.get("kind").map_or(object.at, |kind| kind.at);
         if object.text("apiVersion").is_some_and(|version| version.starts_with(group)) && !known.contains(&kind) {
             let hint = crate::nearest::hint(kind, known.iter().copied());
-            self.wrong(at, format!("there is no `kind: {kind}`{hint}; expected one of {}", known.join(", ")));
+            self.wrong(at, format!("`kind: {kind}` is not valid{hint}; expected one of {}", known.join(", ")));
         }
         self.step(at, kind, Verdict::Aside);
     }
 
-    /// Says which fields do not exist, and which ones were meant.
+    /// Reports unknown fields, with the nearest known name.
     pub(super) fn only(&mut self, node: &Node, known: &[&str], what: &str) {
         for (key, _) in node.entries() {
             if known.contains(&key.name.as_str()) {
@@ -161,21 +160,21 @@ impl<'a> Source<'a> {
         }
     }
 
-    /// A text. A number without quotes is told: the API server refuses it.
+    /// Returns a string field. Reports an unquoted number, which the API server rejects.
     pub(super) fn text<'n>(&mut self, node: &'n Node, name: &str) -> Option<&'n str> {
         let value = node.get(name)?;
         let Some(text) = value.scalar().filter(|text| !text.is_empty()) else {
-            self.wrong(value.at, format!("`{name}`: expected a text, found {}", value.kind()));
+            self.wrong(value.at, format!("`{name}`: expected a string, found {}", value.kind()));
             return None;
         };
         let is_number = super::units::is_number(text) || matches!(text, "true" | "false");
         if is_number && !self.is_quoted(value.at) {
-            self.wrong(value.at, format!("`{name}` must be a text: write `{name}: \"{text}\"`"));
+            self.wrong(value.at, format!("`{name}` must be a string: write `{name}: \"{text}\"`"));
         }
         Some(text)
     }
 
-    /// A value that `read` understands; what would be valid otherwise is told.
+    /// Parses a field with `read`. If that fails, reports what is `expected`.
     pub(super) fn value<T>(
         &mut self,
         node: &Node,
@@ -189,7 +188,7 @@ impl<'a> Source<'a> {
             let text = match value.scalar() {
                 Some(text) if text.contains('$') => {
                     format!(
-                        "`{name}`: nothing says what `{text}` is; give it with `--set {}=VALUE`",
+                        "`{name}`: the value of `{text}` is unknown; set it with `--set {}=VALUE`",
                         super::netem::variable(text)
                     )
                 }
@@ -202,7 +201,7 @@ impl<'a> Source<'a> {
     }
 }
 
-/// The single values of a list; of a single value, that one.
+/// Returns the scalars of a list, or a single scalar as a list of one.
 pub(super) fn list(node: Option<&Node>) -> Vec<&str> {
     match node.map(|node| &node.value) {
         Some(Value::List(nodes)) => nodes.iter().filter_map(Node::scalar).collect(),
@@ -211,7 +210,7 @@ pub(super) fn list(node: Option<&Node>) -> Vec<&str> {
     }
 }
 
-/// The items of a list.
+/// Returns the items of a list.
 pub(super) fn items(node: Option<&Node>) -> &[Node] {
     node.map_or(&[], Node::items)
 }

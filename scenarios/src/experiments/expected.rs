@@ -1,4 +1,4 @@
-//! Thresholds of other tools as expectations of a run.
+//! Converts the thresholds and probes of other tools to assertions.
 
 use models::kafka::metrics::Metric;
 use models::time::Span;
@@ -7,30 +7,30 @@ use super::units::{percent, seconds};
 use crate::expect::{Bound, Check, Gauge, Level, Measure, Severity, Total, Unit};
 use crate::units::Share;
 
-/// What an experiment expects, and where it says so.
+/// An assertion in an experiment, with its line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Wish {
-    /// The line that says it.
+    /// Line on which it is declared.
     pub line: usize,
-    /// What.
+    /// The assertion.
     pub what: Wished,
 }
 
-/// An expectation.
+/// An imported assertion.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Wished {
-    /// Something that is measured.
+    /// A bound on a measurement.
     Check(Check),
-    /// No acknowledged record is lost, whatever the settings promise.
+    /// No acknowledged record is lost, even if the configuration allows it.
     NoLoss,
 }
 
-/// How long a client writes until a probe knows whether it is served.
+/// Window over which a probe measures write availability.
 const PROBE: Span = Span::from_secs(5);
-/// The share of records that a client who is served gets through.
+/// Minimum share of successful writes for a probe to pass.
 const SERVED: Share = Share::from_ppm(990_000);
 
-/// Words of metrics, and what the simulation measures for them. The first that fits counts.
+/// Keywords in metric names, with the corresponding measurement. The first match applies.
 const METRICS: &[(&[&str], Measure)] = &[
     (&["p99"], Measure::Level(Level::LatencyP99)),
     (&["p50", "median"], Measure::Level(Level::LatencyP50)),
@@ -43,13 +43,13 @@ const METRICS: &[(&[&str], Measure)] = &[
     (&["success_rate", "success-rate", "availability", "submission"], Measure::Level(Level::Availability)),
 ];
 
-/// Words for data that must not be lost.
+/// Keywords of metrics about data loss.
 const LOSSES: &[&str] = &["consisten", "data_loss", "lost_records", "message_loss"];
 
-/// The expectation behind `< 30s`, `> 99.9%` or `>= 0.99`.
+/// Converts a threshold such as `< 30s`, `> 99.9%` or `>= 0.99` to an assertion.
 ///
 /// # Errors
-/// Nothing here measures it, or the threshold is none: it is unknown, not met.
+/// The metric is not simulated or the threshold is invalid. The result is then unknown, not failed.
 pub(super) fn wish(metric: &str, threshold: &str, severity: Severity, line: usize) -> Result<Wish, String> {
     let name = metric.to_lowercase();
     let names = |words: &[&str]| words.iter().any(|word| name.contains(word));
@@ -57,18 +57,20 @@ pub(super) fn wish(metric: &str, threshold: &str, severity: Severity, line: usiz
         return Ok(Wish { line, what: Wished::NoLoss });
     }
     let what = METRICS.iter().find(|(words, _)| names(words)).map(|(_, what)| *what);
-    let what = what.ok_or_else(|| format!("nothing in a simulated cluster measures `{metric}`: it stays unknown"))?;
+    let what =
+        what.ok_or_else(|| format!("`{metric}` is not measured in a simulated cluster, so its result stays unknown"))?;
     let text = threshold.trim().trim_matches('"');
     let number = text.trim_start_matches(['<', '>', '=', ' ']);
     let operator = &text[..text.len() - number.len()].trim();
     let value = match what.unit() {
         Unit::Span => seconds(number).map(Span::as_ns),
-        // `0.99` is a part of one, `99%` one of a hundred.
+        // `0.99` is a fraction and `99%` a percentage.
         Unit::Share if number.ends_with('%') => percent(number).map(|share| u64::from(share.ppm())),
         Unit::Share => super::units::fraction(number).or_else(|| percent(number)).map(|share| u64::from(share.ppm())),
         Unit::Count => number.parse().ok(),
     };
-    let value = value.ok_or_else(|| format!("`{threshold}` is no threshold; expected such as `< 30s` or `> 99.9%`"))?;
+    let value = value
+        .ok_or_else(|| format!("`{threshold}` is not a threshold; expected a bound such as `< 30s` or `> 99.9%`"))?;
     let bound = match *operator {
         "<" | "<=" => Bound { min: 0, max: value },
         ">" | ">=" => Bound { min: value, max: u64::MAX },
@@ -78,19 +80,19 @@ pub(super) fn wish(metric: &str, threshold: &str, severity: Severity, line: usiz
     Ok(Wish { line, what: Wished::Check(check) })
 }
 
-/// What a probe looks at, if the simulation can look at it too, and how that differs.
+/// The simulated equivalent of a probe, and how it differs.
 pub(super) struct Looked {
     pub check: Check,
     pub difference: Option<&'static str>,
 }
 
-/// The expectation behind a command or a query that looks at a cluster. `tolerance` is the number that it has to answer, if any.
+/// Converts a command or query that probes a cluster to an assertion. `tolerance` is its expected result, if any.
 pub(super) fn looked(command: &str, tolerance: Option<u64>) -> Option<Looked> {
     let gauge =
         |gauge, value| Looked { check: Check::new(Measure::Gauge(gauge), Bound::exactly(value)), difference: None };
     let lower = command.to_lowercase();
     let any = |words: &[&str]| words.iter().any(|word| lower.contains(word));
-    // The last words are those of functions in packages for Kafka.
+    // The last keywords are function names in Kafka extension packages.
     if any(&["--unavailable-partitions", "no_offline_partitions"]) {
         return Some(gauge(Gauge::Offline, 0));
     }
@@ -100,7 +102,7 @@ pub(super) fn looked(command: &str, tolerance: Option<u64>) -> Option<Looked> {
     if any(&["get /controller"]) {
         return Some(gauge(Gauge::Controllers, 1));
     }
-    // Prometheus has the metrics of brokers under names that end in those of Kafka.
+    // Prometheus names for broker metrics end in Kafka's metric names.
     let metric = Metric::WORDS.iter().find(|(word, _)| lower.contains(&word.to_lowercase()));
     if let Some((word, metric)) = metric.filter(|_| any(&["kafka_", "kafka.", "query"])) {
         let usual = match *word {
@@ -113,7 +115,7 @@ pub(super) fn looked(command: &str, tolerance: Option<u64>) -> Option<Looked> {
     any(&writes).then(|| {
         let bound = Bound { min: SERVED.ppm().into(), max: u64::MAX };
         let check = Check { over: PROBE, ..Check::new(Measure::Level(Level::Availability), bound) };
-        Looked { check, difference: Some("the cluster's own clients say whether they are served") }
+        Looked { check, difference: Some("measured as the write availability of the simulated clients") }
     })
 }
 
@@ -135,7 +137,7 @@ fn thresholds_are_bounds_of_what_is_measured() {
 }
 
 #[test]
-fn probes_look_at_what_the_simulation_has() {
+fn probes_map_to_simulated_measurements() {
     let what = |command| looked(command, None).map(|looked| looked.check.what);
     assert_eq!(what("zookeeper-shell.sh zk1 get /controller"), Some(Measure::Gauge(Gauge::Controllers)));
     assert_eq!(what("nc -z broker1 9092"), Some(Measure::Level(Level::Availability)));

@@ -1,4 +1,4 @@
-//! Litmus: `ChaosEngine` and the experiments that it names.
+//! Imports Litmus `ChaosEngine` resources and the experiments they list.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ use crate::netem::{Correlated, Loss, Netem};
 use crate::units::Share;
 use crate::yaml::node::Node;
 
-/// Kinds of objects, of which some only say what there is.
+/// Resource kinds. Some of them inject nothing.
 const KINDS: &[&str] = &["ChaosEngine", "ChaosExperiment", "ChaosSchedule", "ChaosResult"];
 
 const EXPERIMENTS: &[&str] = &[
@@ -81,30 +81,31 @@ const EXPERIMENTS: &[&str] = &[
     "spring-boot-memory-stress",
 ];
 
-/// Why an experiment does nothing here, by the beginning of its name.
+/// Reasons for skipping experiments, by name prefix.
 const OTHERS: &[(&str, &str)] = &[
     ("pod-memory", MEMORY),
     ("node-memory", MEMORY),
-    ("pod-http", "neither Kafka nor ZooKeeper speaks HTTP to its clients"),
-    ("pod-autoscaler", "brokers that are added get no partitions until somebody moves some there"),
+    ("pod-http", "neither Kafka nor ZooKeeper uses HTTP with its clients"),
+    ("pod-autoscaler", "new brokers get no partitions until a reassignment"),
     (
         "kubelet-service-kill",
-        "pods run on without a kubelet; when its node is given up after 5 minutes they end: `node-drain` says that",
+        "pods keep running without a kubelet until they are evicted after 5 minutes; use `node-drain` for that",
     ),
     (
         "spring-boot",
-        "it is done by an application's own code: say what comes of it to a client, such as `kill` or `pause`",
+        "it runs inside the application; specify its effect on a client instead, such as `kill` or `pause`",
     ),
-    ("rds-instance-stop", "a database is no part of a Kafka cluster"),
+    ("rds-instance-stop", "a database is not part of a Kafka cluster"),
     (
         "aws-az-chaos",
-        "it takes zones from a load balancer, behind which no broker stands: `node-poweroff` or a cut of a site is a zone that fails",
+        "it removes zones from a load balancer, which brokers do not use; simulate a zone failure with \
+         `node-poweroff` or a cut of a site",
     ),
-    ("aws-ssm", "what it does stands in a document of AWS: say that document's commands in a shell script"),
-    ("k6-loadgen", "load is said by the scenario's `workload`, whose clients write and read all the time"),
+    ("aws-ssm", "its commands are in an AWS SSM document; import them as a shell script"),
+    ("k6-loadgen", "load comes from the scenario's `workload`, whose clients produce and consume continuously"),
 ];
 
-/// Where experiments on machines of a cloud say which they mean.
+/// Variables that select the instances or disks of cloud experiments.
 const MACHINES: &[&str] = &[
     "EC2_INSTANCE_ID",
     "EC2_INSTANCE_TAG",
@@ -121,7 +122,7 @@ const MACHINES: &[&str] = &[
     "VIRTUAL_DISK_NAMES",
 ];
 
-/// What experiments on packets are told about them, beside what the beginning of their names says for all.
+/// The variables that each network experiment reads, apart from the common ones.
 const PACKETS: &[(&str, &[&str])] = &[
     ("pod-network-latency", &["NETWORK_LATENCY", "JITTER"]),
     ("pod-network-loss", &["NETWORK_PACKET_LOSS_PERCENTAGE"]),
@@ -130,11 +131,11 @@ const PACKETS: &[(&str, &[&str])] = &[
     ("pod-network-partition", &[]),
     ("pod-network-rate-limit", &["NETWORK_BANDWIDTH", "BURST", "MIN_BURST", "LIMIT", "PEAK_RATE"]),
 ];
-/// Words in names of variables that say something about packets.
+/// Keywords of variables that configure network faults.
 const ABOUT_PACKETS: &[&str] =
     &["LATENCY", "DELAY", "JITTER", "LOSS", "PACKET", "CORRUPT", "DUPLICAT", "BANDWIDTH", "PARTITION"];
 
-/// How many seconds an experiment lasts unless it says so, where that is not 60.
+/// Default durations in seconds that differ from 60.
 const DURATIONS: &[(&str, u64)] = &[
     ("pod-delete", 30),
     ("container-kill", 20),
@@ -145,21 +146,21 @@ const DURATIONS: &[(&str, u64)] = &[
     ("docker-service-kill", 90),
     ("kubelet-service-kill", 90),
 ];
-/// Experiments that do the same again every `CHAOS_INTERVAL`.
+/// Experiments that repeat every `CHAOS_INTERVAL`.
 const REPEATED: &[&str] = &["pod-delete", "k8-pod-delete", "container-kill", "kafka-broker-pod-failure"];
-/// That interval, unless it is given.
+/// Default `CHAOS_INTERVAL`.
 const INTERVAL: Span = Span::from_secs(10);
-/// Most rounds of an experiment.
+/// Maximum number of rounds per experiment.
 const MAX_ROUNDS: u64 = 100;
-/// How long a pod has to end by itself, unless its own manifest says otherwise.
+/// Default termination grace period of a pod.
 const GRACE: Span = Span::from_secs(30);
 
-/// Whether a text holds objects of Litmus.
+/// Whether the text contains Litmus resources.
 pub(super) fn is_mine(text: &str) -> bool {
     text.contains("litmuschaos.io/")
 }
 
-/// Reads a file: engines, and workflows of Argo in whose artifacts engines stand.
+/// Imports a file of engines, or of Argo workflows with engines in their artifacts.
 pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
     let text = document::filled(text, given);
     let mut source = Source::new(&text);
@@ -189,7 +190,7 @@ pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
                     source.step(document.at, "ChaosExperiment", Verdict::Aside);
                 }
             }
-            // The catalogue of a hub, which nobody applies.
+            // A hub's catalogue entry, which is never applied.
             "ChartServiceVersion" => source.step(document.at, "ChartServiceVersion", Verdict::Aside),
             kind => source.other_kind(&document, "litmuschaos.io/", kind, KINDS),
         }
@@ -198,7 +199,7 @@ pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
     Ok(Experiment { title, steps, hits, ..Experiment::default() }.tidy())
 }
 
-/// The engines in a workflow's artifacts, one after the other.
+/// Imports the engines in a workflow's artifacts, in sequence.
 fn workflow(source: &mut Source<'_>, document: &Node) {
     let templates = document
         .get("spec")
@@ -211,14 +212,14 @@ fn workflow(source: &mut Source<'_>, document: &Node) {
             let Some(data) = artifact.get("raw").and_then(|raw| raw.get("data")) else { continue };
             let Some(text) = data.scalar().filter(|text| text.contains("ChaosEngine")) else { continue };
             for inner in document::documents(text).unwrap_or_default() {
-                // Lines within the text count from its first one.
+                // Line numbers are relative to the start of the embedded text.
                 now = engine(source, &inner, now, Some(data.at.line));
             }
         }
     }
 }
 
-/// Reads an engine that begins at `now`; returns when it is over.
+/// Imports an engine that starts at `now` and returns its end time.
 fn engine(source: &mut Source<'_>, document: &Node, now: Span, line: Option<usize>) -> Span {
     let place = |node: &Node| crate::yaml::node::Position {
         line: line.map_or(node.at.line, |line| line + node.at.line),
@@ -259,12 +260,12 @@ fn engine(source: &mut Source<'_>, document: &Node, now: Span, line: Option<usiz
                 let meant = known.iter().find(|other| key.ends_with(*other) || other.ends_with(*key));
                 let meant = meant
                     .map_or_else(|| hint(key, known.iter().copied()), |other| format!("; did you mean `{other}`?"));
-                source.warn(place(experiment), format!("`{name}` does not look at `{key}`{meant}"));
+                source.warn(place(experiment), format!("`{name}` ignores `{key}`{meant}"));
             }
         }
         match deed(&name, &label, &values, &declared) {
             Ok(deed) => {
-                // Who is killed is killed again until the time is over.
+                // Kills repeat until the duration has elapsed.
                 let interval = values.get("CHAOS_INTERVAL").and_then(|text| seconds(text)).unwrap_or(INTERVAL);
                 let interval = if REPEATED.contains(&name.as_str()) { interval } else { duration };
                 let interval = interval.max(Span::from_secs(1));
@@ -303,17 +304,17 @@ fn engine(source: &mut Source<'_>, document: &Node, now: Span, line: Option<usiz
     now
 }
 
-/// What an experiment does; `declared` are all variables that it names, also those without a value.
+/// Translates an experiment. `declared` lists all its variables, including those without a value.
 fn deed(name: &str, label: &str, values: &BTreeMap<&str, &str>, declared: &[&str]) -> Result<Deed, (Severity, String)> {
     let wrong = |text: String| (Severity::Error, text);
     if !EXPERIMENTS.contains(&name) {
-        // Hubs have experiments of their own: only what is nearly a known name is a slip.
+        // Hubs have custom experiments, so only a near match suggests a typo.
         let longer = EXPERIMENTS.iter().find(|known| name.len() > 4 && known.ends_with(name));
         let near = match longer {
             Some(known) => format!("; did you mean `{known}`?"),
             None => hint(name, EXPERIMENTS.iter().copied()),
         };
-        return Err((Severity::Notice, format!("`{name}` is no experiment that is known here{near}")));
+        return Err((Severity::Notice, format!("`{name}` is not a known experiment{near}")));
     }
     if let Some((_, why)) = OTHERS.iter().find(|(start, _)| name.starts_with(start)) {
         return Err((Severity::Notice, (*why).to_owned()));
@@ -326,7 +327,7 @@ fn deed(name: &str, label: &str, values: &BTreeMap<&str, &str>, declared: &[&str
             .map(|name| format!("{prefix}{}", name.trim()))
             .collect()
     };
-    // `TARGETS` of newer releases: `deployment:default:[app=kafka]`, several of them parted by `;`.
+    // `TARGETS` in newer versions: `deployment:default:[app=kafka]`, separated by `;`.
     let label = values.get("TARGETS").and_then(|targets| told(targets)).unwrap_or_else(|| label.to_owned());
     let label = label.as_str();
     let mut whom = Whom { names: names("TARGET_PODS", "pod/"), ..Whom::default() };
@@ -338,7 +339,7 @@ fn deed(name: &str, label: &str, values: &BTreeMap<&str, &str>, declared: &[&str
         if whom.names.is_empty() {
             let empty: Vec<&str> = MACHINES.iter().copied().filter(|key| declared.contains(key)).collect();
             let keys = if empty.is_empty() { MACHINES.join(" or ") } else { empty.join(" or ") };
-            return Err(wrong(format!("`{name}` does not say which machine: give {keys} a value")));
+            return Err(wrong(format!("`{name}` has no target instance: set {keys}")));
         }
     } else if !pods_given && !label.is_empty() {
         whom.names = vec![label.to_owned()];
@@ -377,7 +378,7 @@ fn deed(name: &str, label: &str, values: &BTreeMap<&str, &str>, declared: &[&str
         "pod-network-rate-limit" => {
             let text = values.get("NETWORK_BANDWIDTH").copied().unwrap_or("1mbit");
             Netem {
-                rate: Some(tc_rate(text).ok_or_else(|| wrong(format!("`{text}` is no rate")))?.0),
+                rate: Some(tc_rate(text).ok_or_else(|| wrong(format!("`{text}` is not a rate")))?.0),
                 ..Netem::default()
             }
         }
@@ -395,13 +396,13 @@ fn deed(name: &str, label: &str, values: &BTreeMap<&str, &str>, declared: &[&str
     Ok(Deed::on(Fault::Impair { route, netem }, whom, Whom { names: peers, ..Whom::default() }))
 }
 
-/// The labels, or else the name, in the first of `KIND:NAMESPACE:[LABELS OR NAMES]`.
+/// Returns the labels or names in the first `KIND:NAMESPACE:[LABELS OR NAMES]`.
 fn told(targets: &str) -> Option<String> {
     let within = targets.split(';').next()?.rsplit_once(':')?.1.trim().trim_matches(['[', ']']);
     (!within.is_empty()).then(|| within.to_owned())
 }
 
-/// Names that are not found, or found at a wrong address: `["kafka-1"]`, `{"kafka-1": "elsewhere"}`.
+/// Translates a DNS experiment, whose names look like `["kafka-1"]` or `{"kafka-1": "elsewhere"}`.
 fn names_lost(name: &str, whom: Whom, values: &BTreeMap<&str, &str>) -> Result<Deed, (Severity, String)> {
     let text = ["TARGET_HOSTNAMES", "SPOOF_MAP"].iter().find_map(|key| values.get(key)).copied().unwrap_or_default();
     let entries = text.trim_matches(['[', ']', '{', '}']).split(',');
@@ -412,7 +413,7 @@ fn names_lost(name: &str, whom: Whom, values: &BTreeMap<&str, &str>) -> Result<D
     Ok(Deed::on(Fault::Dns { host: NO_HOST, name: HostId(0), answer }, whom, toward))
 }
 
-/// Whether it hits machines that a cloud runs, or their disks.
+/// Whether the experiment targets cloud instances or their disks.
 fn is_of_a_cloud(name: &str) -> bool {
     name.contains("instance-stop")
         || name.contains("disk-loss")
@@ -432,29 +433,28 @@ fn other(name: &str, whom: Whom, values: &BTreeMap<&str, &str>) -> Result<Deed, 
                 false => Deed::one(Fault::Restart { process: NO_PROCESS, grace: GRACE, delay: Span::ZERO }, whom)
                     .lasting(GRACE),
             };
-            deed.differs("Litmus waits after each round until everybody is back")
+            deed.differs("Litmus waits for all pods to recover after each round")
         }
         "pod-network-partition" => {
             let route = Route { both_ways: true, ..Route::default() };
             Deed::one(Fault::cut(route), whom)
-                .differs("open connections are cut too, which some network plug-ins spare")
+                .differs("open connections are cut too, although some network plug-ins keep them")
         }
         "disk-fill" => {
-            Deed::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, whom).differs("the disk is full from then on")
+            Deed::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, whom).differs("the disk is filled completely")
         }
         "pod-cpu-hog" | "pod-cpu-hog-exec" | "node-cpu-hog" => {
-            Deed::one(busy(), whom).differs("each input takes 1ms longer on a busy machine")
+            Deed::one(busy(), whom).differs("CPU load is simulated as 1ms of extra processing time per event")
         }
         "node-drain" | "node-taint" => Deed::one(Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(30) }, whom),
         "node-restart" | "node-poweroff" => Deed::one(crash, whom),
-        // Containers end with the daemon that holds them.
+        // Containers exit together with their daemon.
         "docker-service-kill" => Deed::one(Fault::Kill { process: NO_PROCESS }, whom),
         "pod-io-stress" | "node-io-stress" => Deed::busy_disk(whom),
         name if name.contains("disk-loss") || name.starts_with("ebs-loss") => {
-            Deed::one(Fault::StallDisk { host: NO_HOST }, whom)
-                .differs("nothing completes on a disk that is taken away")
+            Deed::one(Fault::StallDisk { host: NO_HOST }, whom).differs("all I/O on the detached disk hangs")
         }
         name if is_of_a_cloud(name) => Deed::one(crash, whom),
-        name => return Err((Severity::Notice, format!("`{name}` does nothing that the models know"))),
+        name => return Err((Severity::Notice, format!("`{name}` is not simulated"))),
     })
 }

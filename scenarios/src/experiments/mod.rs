@@ -1,7 +1,7 @@
-//! Experiments that were written for other tools: what they say, what is wrong with them, and what they do to a cluster here.
+//! Imports experiments written for other chaos tools, reports their mistakes, and applies them to a simulated cluster.
 //!
-//! Each tool has a reader of its own. All of them end in one [`Experiment`]: lines with what became of them, and faults that hit
-//! nobody yet but say in the file's own words whom they mean. [`onto`] finds those in a cluster and makes a schedule.
+//! Each tool has its own reader, which produces an [`Experiment`]: the outcome of each line, and faults whose targets
+//! still have the names used in the file. [`onto`] resolves those names in a cluster and builds a schedule.
 
 mod blade;
 mod called;
@@ -33,17 +33,17 @@ pub use step::{Experiment, HERE, Hit, Pick, Remark, Severity, Step, Verdict, Who
 pub use toolkit::{Activity, Asks, Outline, outlined};
 pub use whom::Question;
 
-/// Longest text of a line in a report, in characters.
+/// Maximum length of a source line in a report, in characters.
 const MAX_WORDS: usize = 100;
 
-/// What the user says beside the file.
+/// Input that the user supplies in addition to the file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Given {
     /// Values of variables, by name.
     pub values: BTreeMap<String, String>,
-    /// Who is meant by a name of the file, in the words of scenario files.
+    /// Maps names in the file to selectors in scenario syntax.
     pub targets: BTreeMap<String, String>,
-    /// Scripts that the file may call or read in, by their names without folders.
+    /// Scripts that the file may call or source, by file name.
     pub scripts: BTreeMap<String, String>,
 }
 
@@ -52,26 +52,26 @@ pub struct Given {
 pub enum Tool {
     /// A shell script.
     Shell,
-    /// Objects of Chaos Mesh.
+    /// Chaos Mesh resources.
     ChaosMesh,
-    /// Objects of ChaosBlade's operator.
+    /// Resources of the ChaosBlade operator.
     ChaosBlade,
-    /// Engines of Litmus.
+    /// Litmus engines.
     Litmus,
-    /// Proxies of Toxiproxy.
+    /// Toxiproxy proxy definitions.
     Toxiproxy,
-    /// An experiment of the Chaos Toolkit.
+    /// A Chaos Toolkit experiment.
     ChaosToolkit,
-    /// A drill in a form of somebody's own.
+    /// A drill in an ad hoc format.
     Runbook,
 }
 
-/// What stops the reading of a file.
+/// An error that prevents a file from being read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
-    /// The line, from 1.
+    /// Line number, from 1.
     pub line: usize,
-    /// What is wrong, and what would be valid.
+    /// Description of the error and of the valid input.
     pub text: String,
 }
 
@@ -81,7 +81,7 @@ impl fmt::Display for Problem {
     }
 }
 
-/// The tool for which a file was written, by what stands in it; `None` for files that are no experiment.
+/// Detects the tool for which a file was written. Returns `None` if the file is not an experiment.
 pub fn recognise(file: &str, text: &str) -> Option<Tool> {
     let text = &*document::as_meant(text);
     let objects = [
@@ -93,10 +93,10 @@ pub fn recognise(file: &str, text: &str) -> Option<Tool> {
     if let Some((tool, _)) = objects.into_iter().find(|(_, is_its)| *is_its && !shell::has_shebang(text)) {
         return Some(tool);
     }
-    // Only what may be one is looked at: the files of a cluster may be large, and wrong in ways of their own.
+    // Parse only likely candidates. Cluster files may be large, and have their own errors.
     if text.trim_start().starts_with(['[', '{']) || (text.contains("method:") && text.contains("title:")) {
         let Ok(documents) = document::documents(text) else {
-            // What is wrong with it is told by its reader.
+            // The reader reports the syntax error.
             return text.contains("steady-state-hypothesis").then_some(Tool::ChaosToolkit);
         };
         let first = documents.first()?;
@@ -110,8 +110,7 @@ pub fn recognise(file: &str, text: &str) -> Option<Tool> {
     shell::is_script(file, text).then_some(Tool::Shell)
 }
 
-/// The containers that a script starts: the arguments of each `docker run` with its line, and the last line that does something to a
-/// cluster.
+/// Returns the line and arguments of each `docker run` in a script, and the last line that acts on a cluster.
 pub(crate) fn containers_started(script: &str) -> (Vec<(usize, Vec<String>)>, usize) {
     shell::started(script)
 }
@@ -119,7 +118,7 @@ pub(crate) fn containers_started(script: &str) -> (Vec<(usize, Vec<String>)>, us
 /// Reads an experiment.
 ///
 /// # Errors
-/// The file as a whole cannot be read. What is wrong with a single line stands in its step.
+/// The file as a whole cannot be read. Errors in individual lines are recorded in their steps.
 pub fn read(tool: Tool, text: &str, given: &Given) -> Result<Experiment, Problem> {
     let text = &*document::as_meant(text);
     match tool {
@@ -136,7 +135,7 @@ pub fn read(tool: Tool, text: &str, given: &Given) -> Result<Experiment, Problem
     }
 }
 
-/// A text on one line, cut where it gets long.
+/// Collapses a text to one line and truncates it.
 fn shortened(text: &str) -> String {
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
     match text.char_indices().nth(MAX_WORDS) {

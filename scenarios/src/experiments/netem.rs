@@ -1,4 +1,4 @@
-//! The options of tc's `netem`, with what tc itself would say to them.
+//! Parses the options of tc's `netem`, with the errors that tc itself would report.
 
 use models::time::Span;
 
@@ -26,15 +26,15 @@ const OPTIONS: &[&str] = &[
     "seed",
 ];
 
-/// How a refusal begins where a value is left open.
+/// Prefix of the error for an unresolved variable.
 const OPEN: &str = "nothing says what";
 
-/// From here on a rate delays nothing.
+/// A rate at or above this adds no delay.
 const UNNOTICED: u64 = 100_000_000_000;
-/// From here on a queue drops nothing.
+/// A queue limit at or above this drops no packets.
 const ENDLESS: u32 = 100_000;
 
-/// What was read: the qdisc, what a colleague would say, and how the simulation differs.
+/// A parsed qdisc, with remarks on it and the ways in which the simulation differs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Read {
     pub netem: Netem,
@@ -47,10 +47,10 @@ struct Words<'a> {
     read: Read,
 }
 
-/// Reads what stands behind `netem`.
+/// Parses the arguments after `netem`.
 ///
 /// # Errors
-/// What tc would refuse, and what would be valid.
+/// tc would reject the arguments. The message describes the valid input.
 pub(super) fn read(words: &[String]) -> Result<Read, String> {
     let mut words = Words { rest: words, read: Read::default() };
     let (mut losses, mut distribution, mut gap) = (0, None, false);
@@ -80,16 +80,16 @@ pub(super) fn read(words: &[String]) -> Result<Read, String> {
             "limit" => words.read.netem.limit = Some(words.number("limit")?),
             "rate" => words.rate()?,
             "slot" => words.slot()?,
-            "ecn" => words.read.differences.push("ecn marks nothing here: marked packets are lost".to_owned()),
+            "ecn" => words.read.differences.push("ECN is not simulated: marked packets are dropped".to_owned()),
             "seed" => {
                 words.expect("a seed")?;
-                words.read.differences.push("the run's seed draws, not tc's".to_owned());
+                words.read.differences.push("the run's seed is used instead of tc's".to_owned());
             }
             _ => return Err(format!("netem has no `{option}`")),
         }
     }
     if losses > 1 {
-        return Err("netem takes one loss model only".to_owned());
+        return Err("netem accepts only one loss model".to_owned());
     }
     let Read { netem, .. } = &mut words.read;
     if netem.reorder.share != Share::NONE && netem.delay == Span::ZERO {
@@ -103,7 +103,7 @@ pub(super) fn read(words: &[String]) -> Result<Read, String> {
     if let Some(name) = distribution {
         netem.distribution = self::distribution(&name, netem)?;
     }
-    // A rate that nobody notices is there to keep packets in order, and a queue that never fills is none.
+    // A huge rate only serves to keep packets in order, and a huge limit means no limit.
     if netem.rate.is_some_and(|rate| rate >= UNNOTICED) {
         (netem.rate, netem.keep_order) = (None, netem.jitter != Span::ZERO);
     }
@@ -127,7 +127,7 @@ fn distribution(name: &str, netem: &Netem) -> Result<Distribution, String> {
         .ok_or_else(|| format!("no distribution `{name}`; tc comes with normal, pareto and paretonormal"))
 }
 
-/// tc takes every beginning of a word that means one option only, by the order in which it looks.
+/// Expands an abbreviated option. tc accepts the first option that starts with the word.
 fn full_name(word: &str) -> Result<&'static str, String> {
     let whole = OPTIONS.iter().copied().find(|option| *option == word);
     let beginning = || OPTIONS.iter().copied().find(|option| word.len() >= 3 && option.starts_with(word));
@@ -153,7 +153,7 @@ impl Words<'_> {
         self.next().ok_or_else(|| format!("{what} is missing at the end"))
     }
 
-    /// The next word, if it begins as a number does.
+    /// Consumes the next word if it starts like a number.
     fn number_if_any(&mut self) -> Option<String> {
         let is_number = |word: &String| word.starts_with(|c: char| c.is_ascii_digit() || c == '.' || c == '$');
         if self.rest.first().is_some_and(is_number) { self.next() } else { None }
@@ -177,7 +177,7 @@ impl Words<'_> {
     fn time_of(&mut self, text: &str) -> Result<Span, String> {
         unknown(text)?;
         let (span, bare) = tc_time(text).ok_or_else(|| {
-            format!("`{text}` is no time for tc; expected a number with s, ms, us or ns, such as 100ms")
+            format!("`{text}` is not a valid time for tc; expected a number with s, ms, us or ns, such as 100ms")
         })?;
         if bare && span != Span::ZERO {
             let text = format!(
@@ -198,7 +198,7 @@ impl Words<'_> {
     }
 
     fn correlated(&mut self) -> Result<Correlated, String> {
-        Ok(Correlated { share: self.share("a share")?, correlation: self.share_if_any()?.unwrap_or_default() })
+        Ok(Correlated { share: self.share("a percentage")?, correlation: self.share_if_any()?.unwrap_or_default() })
     }
 
     fn loss(&mut self) -> Result<Loss, String> {
@@ -234,15 +234,15 @@ impl Words<'_> {
         let text = self.expect("a rate")?;
         unknown(&text)?;
         let (rate, bytes) = tc_rate(&text).ok_or_else(|| {
-            format!("`{text}` is no rate for tc; expected a number with kbit, mbit or gbit, such as 10mbit")
+            format!("`{text}` is not a valid rate for tc; expected a number with kbit, mbit or gbit, such as 10mbit")
         })?;
         if bytes {
             let severity = Severity::Notice;
-            let text = format!("`{text}` is bytes a second for tc, {} bits", crate::units::show_rate(rate));
+            let text = format!("tc reads `{text}` as bytes per second: {}", crate::units::show_rate(rate));
             self.read.remarks.push(Remark { severity, text });
         }
         self.read.netem.rate = Some(rate);
-        let bad = |text: &str| format!("`{text}`: expected whole bytes behind the rate");
+        let bad = |text: &str| format!("`{text}`: expected a whole number of bytes after the rate");
         if let Some(text) = self.number_or_negative() {
             self.read.netem.overhead = text.parse().map_err(|_| bad(&text))?;
         }
@@ -250,7 +250,7 @@ impl Words<'_> {
             self.read.netem.cell = text.parse().map_err(|_| bad(&text))?;
         }
         if self.number_or_negative().is_some() {
-            self.read.differences.push("the overhead of a cell is left out".to_owned());
+            self.read.differences.push("the cell overhead is not simulated".to_owned());
         }
         Ok(())
     }
@@ -262,18 +262,18 @@ impl Words<'_> {
 
     fn slot(&mut self) -> Result<(), String> {
         if self.rest.first().is_some_and(|word| word == "distribution") {
-            return Err("slots by a distribution are not modelled; expected `slot MIN MAX`".to_owned());
+            return Err("slot distributions are not simulated; expected `slot MIN MAX`".to_owned());
         }
-        let min = self.time("the least time of a slot")?;
+        let min = self.time("the minimum slot time")?;
         let max = self.time_if_any()?.unwrap_or(min);
         if max < min {
-            return Err("the longest slot is shorter than the shortest".to_owned());
+            return Err("the maximum slot time is less than the minimum".to_owned());
         }
         let mut slot = Slot { min, max, packets: 0, bytes: 0 };
         while let Some(word @ ("packets" | "bytes")) = self.rest.first().map(String::as_str) {
             let is_packets = word == "packets";
             self.next();
-            let count = self.number("a bound of the slot")?;
+            let count = self.number("a slot limit")?;
             if is_packets { slot.packets = count } else { slot.bytes = count }
         }
         self.read.netem.slot = Some(slot);
@@ -281,16 +281,16 @@ impl Words<'_> {
     }
 }
 
-/// The first variable in a text, by which its value is given: `2` of `${2:?a port}`.
+/// Returns the name of the first variable in a text: `2` for `${2:?a port}`.
 pub(super) fn variable(text: &str) -> &str {
-    // A sum is as unknown as what stands in it.
+    // An arithmetic expansion is unknown if a variable in it is.
     let (_, behind) = text.trim_start_matches("$((").split_once('$').unwrap_or_default();
     let name = behind.trim_start_matches('{');
     let name = &name[..name.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(name.len())];
     if name.is_empty() { "NAME" } else { name }
 }
 
-/// What cannot be a number, since nothing says what it stands for.
+/// Fails if the text contains an unresolved variable.
 pub(super) fn unknown(text: &str) -> Result<(), String> {
     match text.contains('$') {
         true => Err(format!("{OPEN} `{text}` is; give it with `--set {}=VALUE`", variable(text))),
@@ -298,18 +298,18 @@ pub(super) fn unknown(text: &str) -> Result<(), String> {
     }
 }
 
-/// How bad a refusal is: whoever leaves a value to the caller has made no mistake.
+/// Returns the severity of an error. Leaving a value to the script's caller is not a mistake.
 pub(super) fn severity_of(refusal: &str) -> Severity {
     if refusal.contains(OPEN) { Severity::Notice } else { Severity::Error }
 }
 
 fn share_of(text: &str) -> Result<Share, String> {
     unknown(text)?;
-    percent(text).ok_or_else(|| format!("`{text}` is no share for tc; expected 0% to 100%"))
+    percent(text).ok_or_else(|| format!("`{text}` is not a valid percentage for tc; expected 0% to 100%"))
 }
 
 impl Read {
-    /// What works otherwise than most people expect.
+    /// Adds remarks on settings that behave differently from what most users expect.
     fn judge(&mut self) {
         let Self { netem, remarks, .. } = self;
         let mut warn = |text: String| remarks.push(Remark { severity: Severity::Warning, text });
@@ -317,11 +317,12 @@ impl Read {
             && loss.correlation != Share::NONE
         {
             let effective = loss.effective();
-            // What the correlation takes away matters only where it is felt.
+            // Warn only if the correlation changes the loss rate noticeably.
             if effective.ppm().abs_diff(loss.share.ppm()) > loss.share.ppm() / 20 {
                 let shown = Share::from_ppm((effective.ppm() + 500) / 1_000 * 1_000);
                 warn(format!(
-                    "`loss {} {}` loses {shown} of the packets in truth: correlation averages the draws, it does not make bursts. For bursts use `loss gemodel 1% 10%`",
+                    "`loss {} {}` actually drops {shown} of the packets: correlation averages the random values \
+                     and does not create bursts. For bursts use `loss gemodel 1% 10%`",
                     loss.share, loss.correlation
                 ));
             }
@@ -354,7 +355,10 @@ fn options_mean_what_tc_means_by_them() {
         (Span::from_ms(100), Span::from_ms(50), Distribution::Normal)
     );
     let found = read("loss 10% 25%").unwrap();
-    assert!(found.remarks[0].text.starts_with("`loss 10% 25%` loses 1.") && found.remarks.len() == 1, "{found:?}");
+    assert!(
+        found.remarks[0].text.starts_with("`loss 10% 25%` actually drops 1.") && found.remarks.len() == 1,
+        "{found:?}"
+    );
     assert!(matches!(read("loss gemodel 5% 20% 70%").unwrap().netem.loss, Loss::GilbertElliott { .. }));
     assert_eq!(read("rate 1mbit -14 53").unwrap().netem.overhead, -14);
     assert_eq!(read("lat 5ms dup 1%").unwrap().netem.delay, Span::from_ms(5));

@@ -1,4 +1,4 @@
-//! An experiment on a cluster: a scenario, and what became of each line.
+//! Applies an experiment to a cluster, producing a scenario and the outcome of each line.
 
 use std::collections::BTreeMap;
 
@@ -15,35 +15,35 @@ use crate::scenario::Scenario;
 use crate::schedule::Planned;
 use crate::units::{Share, show_span};
 
-/// How long a run goes on at least after the last fault has begun.
+/// Minimum time that a run continues after the last fault starts.
 const AFTERWARDS: Span = Span::from_secs(60);
 
 /// An experiment as a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Placed {
-    /// The cluster under the experiment's faults.
+    /// The cluster with the experiment's faults.
     pub scenario: Scenario,
-    /// What became of each line that could have done something.
+    /// The outcome of each line that could have an effect.
     pub lines: Vec<Line>,
-    /// What the file leaves open and had to be assumed.
+    /// Assumptions about values that the file does not specify.
     pub assumed: Vec<String>,
 }
 
-/// What became of a line.
+/// The outcome of importing one line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line {
-    /// The line, from 1.
+    /// Line number, from 1.
     pub line: usize,
-    /// `taken`, `taken with a difference` or `not taken`, and what or why.
+    /// `imported`, `approximated` or `skipped`, followed by the fault or the reason.
     pub text: String,
-    /// Whether it is done as it stands.
+    /// Whether the line is imported exactly.
     pub is_taken: bool,
 }
 
-/// Puts the faults of an experiment on a cluster: `scenario` without its own faults.
+/// Returns `scenario` with its own faults replaced by those of the experiment.
 ///
 /// # Errors
-/// Who is not known; all of them, each once.
+/// Every target that cannot be resolved, each once.
 pub fn onto(experiment: &Experiment, scenario: &Scenario, given: &Given) -> Result<Placed, Vec<(usize, Question)>> {
     let names = experiment.hits.iter().flat_map(|hit| hit.whom.names.iter().chain(&hit.toward.names));
     let cast = Cast::new(scenario, &given.targets).among(names);
@@ -55,7 +55,7 @@ pub fn onto(experiment: &Experiment, scenario: &Scenario, given: &Given) -> Resu
     let end = ends.chain(looks).max().unwrap_or_default().max(scenario.phases.faults).max(experiment.lasts);
     let hits = both_ways(&experiment.hits);
     let (mut faults, mut questions): (Vec<(&Hit, Planned)>, Vec<_>) = Default::default();
-    // Lines that come to nothing, and why.
+    // Lines without any effect, and the reason.
     let mut idle = BTreeMap::new();
     let deployment = scenario.deployment();
     let is_within_a_host = |planned: &Planned| {
@@ -64,7 +64,7 @@ pub fn onto(experiment: &Experiment, scenario: &Scenario, given: &Given) -> Resu
     for hit in &hits {
         match planned(hit, &cast, end) {
             Ok(planned) if planned.iter().all(is_within_a_host) => {
-                let why = if planned.is_empty() { "it hits nobody" } else { "both ends are one machine" };
+                let why = if planned.is_empty() { "it has no target" } else { "both ends are the same host" };
                 idle.insert((hit.line, hit.words.as_str()), why);
             }
             Ok(planned) => faults.extend(planned.into_iter().map(|planned| (hit, planned))),
@@ -108,7 +108,7 @@ pub fn onto(experiment: &Experiment, scenario: &Scenario, given: &Given) -> Resu
         if own.is_empty()
             && let Some(why) = idle.get(&place)
         {
-            let text = format!("not taken: {} ({why} in this cluster)", step.words);
+            let text = format!("skipped: {} ({why} in this cluster)", step.words);
             return Some(Line { line: step.line, text, is_taken: false });
         }
         told(step, own, &scenario)
@@ -128,31 +128,31 @@ fn told(step: &Step, faults: &[&Planned], scenario: &Scenario) -> Option<Line> {
             Some(Choice::From(any) | Choice::To(any)) => Some((any.count, any.of.len())),
             Some(Choice::Split { .. }) | None => None,
         };
-        let drawn = drawn.map(|(count, all)| format!(" (or others: the seed draws {count} of {all})"));
+        let drawn = drawn.map(|(count, all)| format!(" (or others: the seed selects {count} of {all})"));
         format!("{}{}, {when}", planned.fault.text(scenario), drawn.unwrap_or_default())
     };
     let texts: Vec<String> = faults.iter().map(text).collect();
     let does = if texts.is_empty() { step.words.clone() } else { texts.join("; ") };
     let text = match &step.verdict {
         Verdict::Aside => return None,
-        Verdict::Taken => format!("taken: {does}"),
-        Verdict::Differs(how) => format!("taken with a difference: {does} ({how})"),
-        Verdict::Refused(why) => format!("not taken: {} ({why})", step.words),
+        Verdict::Taken => format!("imported: {does}"),
+        Verdict::Differs(how) => format!("approximated: {does} ({how})"),
+        Verdict::Refused(why) => format!("skipped: {} ({why})", step.words),
     };
     Some(Line { line: step.line, text, is_taken: step.verdict == Verdict::Taken })
 }
 
-/// The faults that a hit becomes, one for each process or host.
+/// Resolves a hit to one fault per process or host.
 fn planned(hit: &Hit, cast: &Cast<'_>, end: Span) -> Result<Vec<Planned>, Question> {
     let until = hit.until.unwrap_or(end).max(hit.at);
-    // Who loses all packets is cut off.
+    // A 100% packet loss is a cut.
     let fault = match &hit.fault {
         Fault::Impair { route, netem } if *netem == Netem::loss(Share::ALL) => Fault::cut(route.clone()),
         fault => fault.clone(),
     };
     let length = until - hit.at;
     let (fault, length) = match fault {
-        // Whoever is started again before his time to end is over has only so much of it.
+        // A restart before the end of the grace period shortens it.
         Fault::Stop { process, grace } if length > Span::ZERO => {
             (Fault::Stop { process, grace: grace.min(length) }, length)
         }
@@ -192,18 +192,18 @@ fn planned(hit: &Hit, cast: &Cast<'_>, end: Span) -> Result<Vec<Planned>, Questi
     }
     if from.is_empty() {
         from = cast.everywhere();
-        // Nobody else is left whom the others could mean.
+        // With all hosts as senders, no other hosts remain as receivers.
         if to.is_empty() {
             to.clone_from(&from);
         }
     }
-    // The seed draws one end. The other one is the last of those who may be meant.
+    // The seed selects only one end. The other end takes the last candidates.
     if let (Some(_), Some(other)) = (any(hit.whom.pick, &from), any(hit.toward.pick, &to)) {
         to.drain(..to.len() - other.count as usize);
         if from.iter().any(|place| !to.contains(place)) {
             from.retain(|place| !to.contains(place));
         }
-        cast.assume("assumed: of two ends that are drawn, the seed draws the sender only".to_owned());
+        cast.assume("assumed: where both ends are random, the seed selects only the sender".to_owned());
     }
     let choice = match (any(hit.whom.pick, &from), any(hit.toward.pick, &to)) {
         (Some(from), _) => Some(Choice::From(from)),
@@ -213,7 +213,7 @@ fn planned(hit: &Hit, cast: &Cast<'_>, end: Span) -> Result<Vec<Planned>, Questi
     Ok(vec![Planned { fault, choice, ..one }])
 }
 
-/// Wrong answers for names: one fault for each host that asks and each one whose name is asked for.
+/// Returns one DNS fault for each pair of querying host and queried host.
 fn names(hit: &Hit, cast: &Cast<'_>, one: &Planned) -> Result<Vec<Planned>, Question> {
     let Fault::Dns { answer, .. } = hit.fault else { return Ok(Vec::new()) };
     let mut faults = Vec::new();
@@ -226,7 +226,7 @@ fn names(hit: &Hit, cast: &Cast<'_>, one: &Planned) -> Result<Vec<Planned>, Ques
     Ok(faults)
 }
 
-/// Those who are meant where nobody draws.
+/// Truncates the candidates for picks that take the first ones.
 fn leading<T>(pick: Pick, mut of: Vec<T>) -> Vec<T> {
     match pick {
         Pick::First(count) => of.truncate(count.max(1) as usize),
@@ -236,7 +236,7 @@ fn leading<T>(pick: Pick, mut of: Vec<T>) -> Vec<T> {
     of
 }
 
-/// What the seed chooses; `None` where all are meant.
+/// Returns the random choice for the seed, or `None` if all candidates are targeted.
 fn any<T: Clone>(pick: Pick, of: &[T]) -> Option<AnyOf<T>> {
     let all = of.len() as u32;
     let count = match pick {
@@ -247,7 +247,7 @@ fn any<T: Clone>(pick: Pick, of: &[T]) -> Option<AnyOf<T>> {
     (count < all).then(|| AnyOf { count: count.max(1), of: of.to_vec() })
 }
 
-/// Two ways of one line, cut by two commands, are one cut.
+/// Merges two one-way faults on the same link into one bidirectional fault.
 fn joined(faults: Vec<(&Hit, Planned)>) -> Vec<(&Hit, Planned)> {
     let mut all: Vec<(&Hit, Planned)> = Vec::new();
     for (hit, planned) in faults {
@@ -273,13 +273,13 @@ fn joined(faults: Vec<(&Hit, Planned)>) -> Vec<(&Hit, Planned)> {
     all
 }
 
-/// The same with one hit where two commands hit what somebody sends and what he gets: whoever is drawn is drawn once.
+/// Merges the hits on a target's outgoing and incoming traffic, so that a random target is selected only once.
 fn both_ways(hits: &[Hit]) -> Vec<Hit> {
     let mut all: Vec<Hit> = Vec::new();
     for hit in hits {
         let one_way = |route: &&Route| !route.both_ways && route.ports.src == route.ports.dst;
         let is_one_way = hit.fault.route().filter(one_way).is_some() && hit.whom != hit.toward;
-        // Hits are in the order of their beginnings.
+        // Hits are sorted by start time.
         let mut moment = all.iter_mut().rev().take_while(|other| other.at == hit.at);
         let back = moment.find(|other| {
             is_one_way

@@ -1,15 +1,15 @@
-//! Ports as people write them, and those on which the simulated servers listen.
+//! Maps the ports in experiments to those of the simulated servers.
 
 use models::id::Port;
 use models::world::{KAFKA_PORT, ZK_CLIENT_PORT, ZK_ELECTION_PORT, ZK_QUORUM_PORT};
 
 use crate::fault::Ports;
 
-/// The port that stands for one of somebody's cluster, and whether it has the same number; `None` for ports of other systems.
+/// Returns the simulated port for a real one, and whether the numbers are equal. `None` for ports of other systems.
 pub(super) fn known(port: u16) -> Option<(Port, bool)> {
     let same = [KAFKA_PORT, ZK_CLIENT_PORT, ZK_QUORUM_PORT, ZK_ELECTION_PORT].into_iter().find(|known| known.0 == port);
     let like = |port| match port {
-        // Listeners beside the usual one: inside and outside, with and without TLS.
+        // Additional listeners: internal and external, with and without TLS.
         9091..=9099 | 19092..=19099 | 29092..=29099 | 39092..=39099 | 49092..=49099 => Some(KAFKA_PORT),
         2182..=2189 | 12181 | 22181 | 32181 => Some(ZK_CLIENT_PORT),
         _ => None,
@@ -17,10 +17,10 @@ pub(super) fn known(port: u16) -> Option<(Port, bool)> {
     same.map(|port| (port, true)).or_else(|| like(port).map(|port| (port, false)))
 }
 
-/// Reads `9092`, `9092,9093` or `9000:9100` into `list`; returns what has to be said about it.
+/// Parses `9092`, `9092,9093` or `9000:9100` into `list`. Returns a note if a port was mapped to another.
 ///
 /// # Errors
-/// None of them is a port of the cluster.
+/// None of the ports belongs to the cluster.
 pub(super) fn read(text: &str, list: &mut Vec<Port>) -> Result<Option<String>, String> {
     let (mut different, mut any) = (None, false);
     for part in text.split(',').map(str::trim).filter(|part| !part.is_empty()) {
@@ -36,7 +36,7 @@ pub(super) fn read(text: &str, list: &mut Vec<Port>) -> Result<Option<String>, S
         if first == last {
             let Some((port, same)) = known(first) else { continue };
             if !same {
-                different = Some(format!("port {first} stands for port {} of the simulated servers", port.0));
+                different = Some(format!("port {first} is mapped to port {} of the simulated servers", port.0));
             }
             any = true;
             list.push(port);
@@ -50,10 +50,10 @@ pub(super) fn read(text: &str, list: &mut Vec<Port>) -> Result<Option<String>, S
     }
     list.sort_unstable();
     list.dedup();
-    if any { Ok(different) } else { Err(format!("nobody in a Kafka cluster listens on port {text}")) }
+    if any { Ok(different) } else { Err(format!("no process in a Kafka cluster listens on port {text}")) }
 }
 
-/// Ports on which the accepting end listens, for packets both ways.
+/// Returns a filter for these listening ports in both directions.
 pub(super) fn both(list: Vec<Port>) -> Ports {
     Ports { src: list.clone(), dst: list }
 }

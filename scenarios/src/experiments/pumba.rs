@@ -1,4 +1,4 @@
-//! Pumba's command lines.
+//! Imports Pumba command lines.
 
 use models::time::Span;
 
@@ -35,7 +35,7 @@ const SWITCHES: &[&str] = &[
 const COMMANDS: &[&str] = &["kill", "stop", "pause", "restart", "rm", "exec", "stress", "netem", "iptables"];
 const SHAPES: &[&str] = &["delay", "loss", "loss-state", "loss-gemodel", "duplicate", "corrupt", "rate"];
 
-/// What was typed: flags of all levels, commands, and containers.
+/// A parsed command line: the flags of all levels, the subcommands and the containers.
 struct Typed<'a> {
     flags: Flags,
     command: &'a str,
@@ -51,11 +51,11 @@ fn typed(words: &[String]) -> Result<Typed<'_>, (Severity, String)> {
             let name = name.trim_start_matches('-');
             let (name, value) = match name.split_once('=') {
                 Some((name, value)) => (name, value.to_owned()),
-                // Behind a shape, letters are its own: `delay -j 10`, `rate -r 1mbit`.
+                // After the impairment, short flags belong to it: `delay -j 10`, `rate -r 1mbit`.
                 None if SWITCHES.contains(&name) && (name.len() > 1 || typed.shape.is_empty()) => (name, String::new()),
                 None => (name, words.next().cloned().unwrap_or_default()),
             };
-            // Several targets stand behind one another.
+            // `--target` may be repeated.
             match typed.flags.get_mut(name).filter(|_| name == "target") {
                 Some(targets) => *targets = format!("{targets},{value}"),
                 None => drop(typed.flags.insert(name.to_owned(), value)),
@@ -87,18 +87,18 @@ fn typed(words: &[String]) -> Result<Typed<'_>, (Severity, String)> {
     Ok(typed)
 }
 
-/// What a command line of pumba does.
+/// Translates a pumba command line.
 ///
 /// # Errors
-/// What the tool refuses, or what is not modelled; how bad that is.
+/// The severity and the reason if the tool rejects the command or the action is not simulated.
 pub(super) fn run(words: &[String]) -> Result<Deed, (Severity, String)> {
     let Typed { flags, command, shape, names } = typed(words)?;
     flags.values().try_for_each(|value| unknown(value)).map_err(|text| (Severity::Notice, text))?;
     let get = |names: &[&str]| names.iter().find_map(|name| flags.get(*name)).map(String::as_str);
     if names.is_empty() {
-        return Err((Severity::Error, "no container is named; `re2:.*` would be all of them".to_owned()));
+        return Err((Severity::Error, "no container is specified; use `re2:.*` for all".to_owned()));
     }
-    // A pattern stands for whoever has its letters in his name.
+    // A pattern matches the names that contain its literal characters.
     let plain = |name: &&str| match name.strip_prefix("re2:") {
         Some(pattern) => pattern.chars().filter(|c| c.is_ascii_alphanumeric() || matches!(c, '-' | '_')).collect(),
         None => (*name).to_owned(),
@@ -110,8 +110,9 @@ pub(super) fn run(words: &[String]) -> Result<Deed, (Severity, String)> {
         None => Ok(None),
         Some(text) => {
             let span = seconds(text).filter(|_| !text.bytes().all(|b| b.is_ascii_digit()) || names[0] == "time");
-            span.map(Some)
-                .ok_or_else(|| (Severity::Error, format!("`--{} {text}`: expected such as 30s or 5m", names[0])))
+            span.map(Some).ok_or_else(|| {
+                (Severity::Error, format!("`--{} {text}`: expected a duration such as 30s or 5m", names[0]))
+            })
         }
     };
     let duration = span(&["duration", "d"]);
@@ -122,7 +123,7 @@ pub(super) fn run(words: &[String]) -> Result<Deed, (Severity, String)> {
                 "SIGKILL" => Fault::Kill { process: NO_PROCESS },
                 "SIGTERM" | "SIGINT" => Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(90) },
                 "SIGSTOP" => Fault::Pause { process: NO_PROCESS },
-                other => return Err((Severity::Notice, format!("{other} makes no server end"))),
+                other => return Err((Severity::Notice, format!("{other} does not stop a server"))),
             };
             Deed::one(fault, whom)
         }
@@ -143,9 +144,11 @@ pub(super) fn run(words: &[String]) -> Result<Deed, (Severity, String)> {
         "stress" => {
             let fault = Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
             let deed = Deed::one(fault, whom).lasting(duration?.unwrap_or(Span::from_secs(60)));
-            deed.differs("each input takes 1ms longer on a busy machine")
+            deed.differs("CPU load is simulated as 1ms of extra processing time per event")
         }
-        "exec" | "" => return Err((Severity::Notice, "what it runs inside is not read".to_owned())),
+        "exec" | "" => {
+            return Err((Severity::Notice, "the command that it runs in the container is not imported".to_owned()));
+        }
         _ => {
             let Some(duration) = duration? else {
                 return Err((Severity::Error, format!("`pumba {command}` needs `--duration`")));
@@ -201,7 +204,8 @@ fn packets(flags: &Flags, command: &str, shape: &str, whom: Whom) -> Result<Deed
             let correlation = share(&["correlation", "c"], 20)?;
             if get(&["correlation", "c"]).is_none() || get(&["jitter", "j"]).is_none() {
                 remark = Some(
-                    "pumba adds a jitter of 10ms with a correlation of 20% unless you say otherwise: `--jitter 0 --correlation 0`",
+                    "by default pumba adds 10ms of jitter with 20% correlation; disable it with `--jitter 0 \
+                     --correlation 0`",
                 );
             }
             let jitter = ms(&["jitter", "j"], 10)?;
@@ -226,14 +230,15 @@ fn packets(flags: &Flags, command: &str, shape: &str, whom: Whom) -> Result<Deed
         "corrupt" => Netem { corrupt: correlated()?, ..Netem::default() },
         _ => {
             let text = get(&["rate", "r"]).unwrap_or("100kbit");
-            let (rate, _) = tc_rate(text).ok_or_else(|| wrong(format!("`--rate {text}`: expected such as 1mbit")))?;
+            let (rate, _) =
+                tc_rate(text).ok_or_else(|| wrong(format!("`--rate {text}`: expected a rate such as 1mbit")))?;
             Netem { rate: Some(rate), ..Netem::default() }
         }
     };
     if netem == Netem::default() {
         return Err((Severity::Error, format!("`pumba netem {shape}` without `--percent` does nothing")));
     }
-    // Behind `delay`, `-t` is a time.
+    // After `delay`, `-t` is a time.
     let target: &[&str] = if shape == "delay" { &["target"] } else { &["target", "t"] };
     let toward = Whom { names: peers(target), ..Whom::default() };
     let deed = Deed::on(Fault::Impair { route, netem }, whom, toward);

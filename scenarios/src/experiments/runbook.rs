@@ -1,7 +1,8 @@
-//! Drills that teams write down in a form of their own: steps with a command, whom it is for and how long, and thresholds.
+//! Imports drills in ad hoc formats: steps with a command, a target and a duration, and thresholds.
 //!
-//! There is no schema. Read are the words that such files share: `fault_injection`, `steps`, `scenarios`, `action`, `target`, `duration`,
-//! checks with `metric` and `threshold`, and whatever else is expected to be `< 30s` or `> 95%`.
+//! There is no schema. The reader recognises the keys that such files have in common: `fault_injection`, `steps`,
+//! `scenarios`, `action`, `target`, `duration`, checks with `metric` and `threshold`, and any value such as `< 30s` or
+//! `> 95%`.
 
 use models::time::Span;
 
@@ -18,7 +19,7 @@ use crate::netem::{Correlated, Loss, Netem};
 use crate::units::show_span;
 use crate::yaml::node::{Node, Position, Value};
 
-/// Commands of which a step's `action` may consist.
+/// Shell commands that a step's `action` may start with.
 const COMMANDS: &[&str] = &[
     "tc",
     "iptables",
@@ -37,15 +38,15 @@ const COMMANDS: &[&str] = &[
     "dd",
     "service",
 ];
-/// Parts of actions that only look, tell or choose.
+/// Keywords of actions that only observe, notify or select.
 const LOOKS: &[&str] =
     &["check", "verify", "validate", "monitor", "test", "notify", "backup", "select", "alert", "report"];
-/// Parts of names under which stands how the drill ends.
+/// Keywords of the sections that end the drill.
 const ENDS: &[&str] = &["rollback", "recover", "cleanup", "restore"];
-/// How long something lasts of which the drill does not say it.
+/// Duration of a fault for which the drill gives none.
 const UNTOLD: Span = Span::from_secs(60);
 
-/// Whether a text may be such a drill.
+/// Whether the text looks like such a drill.
 pub(super) fn is_mine(text: &str) -> bool {
     text.contains("fault_injection") || text.contains("chaos_workflow:")
 }
@@ -54,9 +55,9 @@ struct Reading<'a> {
     source: Source<'a>,
     shell: Shell,
     wishes: Vec<Wish>,
-    /// Who is meant where a step names nobody.
+    /// Default target of steps that specify none.
     target: String,
-    /// Whether steps end what the drill began.
+    /// Whether the current steps roll the drill back.
     ends: bool,
 }
 
@@ -77,7 +78,7 @@ pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
     Ok(Experiment { title, steps: [source.steps, steps].concat(), hits, wishes, lasts }.tidy())
 }
 
-/// Says so where one threshold leaves no room for another.
+/// Warns if one threshold is inconsistent with another.
 fn doubt(source: &mut Source<'_>, wishes: &[Wish]) {
     let most = |total: Total| {
         wishes.iter().find_map(|wish| match &wish.what {
@@ -90,21 +91,22 @@ fn doubt(source: &mut Source<'_>, wishes: &[Wish]) {
     {
         let (outage, election) = (show_span(Span::from_ns(outage)), show_span(Span::from_ns(election)));
         let text = format!(
-            "nobody is served while a leader is elected: {outage} can hardly hold where that may take {election}"
+            "writes are unavailable during a leader election: an outage limit of {outage} is unlikely to hold \
+             if an election may take {election}"
         );
         source.warn(Position { line, column: 1 }, text);
     }
 }
 
-/// Whether a value says what something has to be, as `< 30s` does.
+/// Whether a value is a threshold such as `< 30s`.
 fn is_threshold(text: &str) -> bool {
     let bound = text.trim_start_matches(['<', '>', '=']);
-    // `<name>` is to be filled in.
+    // `<name>` is a placeholder.
     bound.len() < text.len() && !bound.trim().is_empty() && !bound.ends_with('>')
 }
 
 impl Reading<'_> {
-    /// Finds steps and checks, in the order of the file.
+    /// Finds steps and checks, in file order.
     fn look(&mut self, node: &Node) {
         let outside = (self.target.clone(), self.ends);
         if let Some(target) = ["target_component", "target"].iter().find_map(|key| node.text(key)) {
@@ -147,16 +149,16 @@ impl Reading<'_> {
         (self.target, self.ends) = outside;
     }
 
-    /// From now on one of those is meant who were.
+    /// Narrows the current target to one randomly selected member.
     fn choose_one(&mut self) {
         if self.target != HERE && !self.target.starts_with(ONE_OF) {
             self.target.insert_str(0, ONE_OF);
         }
     }
 
-    /// `leader_election_time` has to be `< 30s`.
+    /// Imports a threshold on a metric, such as `leader_election_time` `< 30s`.
     fn check(&mut self, node: &Node, at: Position, metric: &str, threshold: &str) {
-        // A drill that says what is critical says so of everything that is.
+        // A check is critical unless it has `critical: false`.
         let is_mild = node.text("critical").is_some_and(|text| text.eq_ignore_ascii_case("false"));
         let severity = if is_mild { Severity::Warning } else { Severity::Critical };
         match expected::wish(metric, threshold, severity, at.line) {
@@ -182,7 +184,7 @@ impl Reading<'_> {
         if COMMANDS.contains(&first) {
             self.shell.at(&target, line, &action);
             if let Some(length) = length {
-                // What lasts so long is undone, whether the drill says how or not.
+                // A step with a duration is rolled back, whether or not the drill says how.
                 self.shell.wait(length);
                 self.shell.undo_all(line);
             }
@@ -199,7 +201,7 @@ impl Reading<'_> {
                 (true, Some(_)) => {
                     deed.remark(Told::Warning, format!("`duration` has no effect here: `{action}` happens once"))
                 }
-                (false, None) => deed.differs("nothing says how long it lasts: a minute is assumed"),
+                (false, None) => deed.differs("no duration is specified; assuming 1 min"),
                 _ => deed,
             };
             self.shell.deed(line, words, "runbook", Ok(deed));
@@ -221,13 +223,14 @@ impl Reading<'_> {
             self.shell.undo_all(line);
             self.source.step(step.at, action, Verdict::Taken);
         } else if !action.is_empty() {
-            let why = "it is a name of your own: write the command that it stands for";
+            let why = "this is a custom action; replace it with the command that it runs";
             self.source.step(step.at, action, Verdict::Refused(why.to_owned()));
         }
     }
 }
 
-/// `{delay: 500ms, jitter: 100ms}`, `{loss: 30%}`, `{action: pod-kill, selector: ...}`, `network_isolation`
+/// Recognises a fault such as `{delay: 500ms, jitter: 100ms}`, `{loss: 30%}`, `{action: pod-kill, selector: ...}` or
+/// `network_isolation`.
 fn fault(config: Option<&Node>, action: &str, target: &str) -> Option<(Fault, Whom)> {
     let text = |name: &str| config.and_then(|config| config.text(name));
     let span = |name: &str| text(name).and_then(seconds).unwrap_or_default();
@@ -262,7 +265,7 @@ fn fault(config: Option<&Node>, action: &str, target: &str) -> Option<(Fault, Wh
 }
 
 #[test]
-fn a_drill_of_ones_own_is_read_by_its_words() {
+fn an_ad_hoc_drill_is_read_by_its_keys() {
     let text = "\
 isolation:
   scenario: \"a broker is alone\"

@@ -1,4 +1,4 @@
-//! What somebody's experiment says, line by line, before anybody knows on which cluster.
+//! An imported experiment, line by line, before it is applied to a cluster.
 
 use std::collections::BTreeSet;
 
@@ -8,50 +8,51 @@ use models::time::Span;
 use super::expected::Wish;
 use crate::fault::{Fault, HostSelector, ProcessSelector};
 
-/// Most steps of a line that are compared: a file on one line has thousands.
+/// Maximum number of steps on one line to compare. A single-line file has thousands.
 const MAX_OF_LINE: usize = 100;
 
-/// Why a line is left out that another one might have led to.
-pub(crate) const NOT_REACHED: &str = "it stands on a branch that is not taken; `--set` gives the values that decide";
+/// Reason for skipping a line on a branch that is not taken.
+pub(crate) const NOT_REACHED: &str =
+    "it is on a branch that is not taken; `--set` gives the values that decide the branch";
 
-/// The word for the machine on which a script runs.
+/// Target name of the host on which a script runs.
 pub const HERE: &str = "here";
 
-/// What stands before a name where one of those is meant who are called so; `|` parts several names.
+/// Prefix of a target name that selects one of its matches at random. `|` separates several names.
 pub(crate) const ONE_OF: &str = "1 of ";
-/// What stands before a name where the first one of those is meant.
+/// Prefix of a target name that selects its first match.
 pub(crate) const FIRST_OF: &str = "the first 1 of ";
 
-/// A process selector for faults that hit nobody yet.
+/// Placeholder process selector for faults whose target is not resolved yet.
 pub(crate) const NO_PROCESS: ProcessSelector = ProcessSelector::Controller;
-/// A host selector for faults that hit nobody yet.
+/// Placeholder host selector for faults whose target is not resolved yet.
 pub(crate) const NO_HOST: HostSelector = HostSelector::Host(HostId(0));
 
-/// An experiment as a file tells it.
+/// An experiment as read from a file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Experiment {
-    /// What its author calls it; may be empty.
+    /// The experiment's title. May be empty.
     pub title: String,
-    /// What each line comes to, by ascending line.
+    /// The outcome of each line, in line order.
     pub steps: Vec<Step>,
-    /// What goes wrong, and when.
+    /// The faults, with their times.
     pub hits: Vec<Hit>,
-    /// What is expected of the cluster.
+    /// The assertions about the cluster.
     pub wishes: Vec<Wish>,
-    /// How long it goes on at least.
+    /// Minimum duration of the experiment.
     pub lasts: Span,
 }
 
-/// A line, or an entry that begins there.
+/// One line of an experiment, or an entry that starts there.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// The line, from 1.
+    /// Line number, from 1.
     pub line: usize,
-    /// Its words, shortened to one line.
+    /// Its text, shortened to one line.
     pub words: String,
-    /// What becomes of it.
+    /// The outcome of importing it.
     pub verdict: Verdict,
-    /// What a colleague would say about it.
+    /// Errors, warnings and notices about it.
     pub remarks: Vec<Remark>,
 }
 
@@ -62,7 +63,7 @@ impl Step {
         Self { line, words: String::new(), verdict: Verdict::Aside, remarks }
     }
 
-    /// Says how what is taken differs.
+    /// Marks an imported step as approximated, for the reason `text`.
     pub(crate) fn differs(&mut self, text: &str) {
         match &mut self.verdict {
             Verdict::Taken => self.verdict = Verdict::Differs(text.to_owned()),
@@ -72,16 +73,16 @@ impl Step {
     }
 }
 
-/// What becomes of a line.
+/// The outcome of importing a line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// The simulation does the same.
+    /// Imported: the simulation does the same.
     Taken,
-    /// The simulation does something like it; the text says how it differs.
+    /// Approximated: the text describes the difference.
     Differs(String),
-    /// It is left out; the text says why.
+    /// Skipped: the text gives the reason.
     Refused(String),
-    /// It does nothing to a cluster: a message, a query.
+    /// It has no effect on a cluster, like a message or a query.
     Aside,
 }
 
@@ -94,19 +95,19 @@ pub struct Remark {
     pub text: String,
 }
 
-/// How bad something is for whoever runs the experiment with the tool that it was written for.
+/// The severity of a remark for someone who runs the experiment with its original tool.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Severity {
-    /// Good to know.
+    /// Informational.
     Notice,
-    /// It runs, and does something else than it seems to.
+    /// The line runs, but does not do what it appears to.
     Warning,
-    /// The tool refuses it, or it has no effect.
+    /// The tool rejects the line, or it has no effect.
     Error,
 }
 
 impl Severity {
-    /// The word for it.
+    /// Returns the label to print.
     pub fn word(self) -> &'static str {
         match self {
             Self::Notice => "notice",
@@ -116,64 +117,64 @@ impl Severity {
     }
 }
 
-/// Something that goes wrong for a while.
+/// A fault with its times and unresolved targets.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hit {
-    /// The line that begins it.
+    /// The line that starts it.
     pub line: usize,
-    /// The words of the step that begins it: a file on one line has many.
+    /// Text of the step that starts it, which distinguishes several steps on one line.
     pub words: String,
-    /// Since the experiment began.
+    /// Start time, relative to the start of the experiment.
     pub at: Span,
-    /// When it is undone; `None` if nothing does that.
+    /// Time of the rollback. `None` if it is never rolled back.
     pub until: Option<Span>,
-    /// What. Whom it names means nothing yet.
+    /// The fault. Its own selectors are placeholders.
     pub fault: Fault,
-    /// Whose fault it is: the sender, for packets.
+    /// The target, or the sender for a network fault.
     pub whom: Whom,
-    /// The other end, for packets; with no names, everybody else.
+    /// The receiver of a network fault. Without names, all other hosts.
     pub toward: Whom,
 }
 
-/// Somebody, in the words of the file.
+/// An unresolved fault target, as named in the file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Whom {
-    /// Machines, containers, `pod/NAME`, `node/NAME`, addresses, or labels as `app=kafka,zone=a`. None is everybody.
+    /// Hosts, containers, `pod/NAME`, `node/NAME`, addresses, or labels such as `app=kafka,zone=a`. Empty means all.
     pub names: Vec<String>,
-    /// The program that is meant on them, by any word of its command line.
+    /// The program to target on them, identified by any word of its command line.
     pub program: Option<String>,
-    /// How many of them.
+    /// The number of matches to target.
     pub pick: Pick,
 }
 
-/// How many of those who are named.
+/// The number of a selector's matches to target.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Pick {
     /// All of them.
     #[default]
     All,
-    /// So many, drawn from the seed.
+    /// This many, selected by the seed.
     Some(u32),
-    /// So many percent, rounded up.
+    /// This percentage, rounded up, selected by the seed.
     Percent(u32),
-    /// So many, from the first one on: what a tool takes that draws nobody.
+    /// The first this many, for tools that do not select at random.
     First(u32),
-    /// So many percent, rounded up, from the first one on.
+    /// This percentage, rounded up, starting from the first.
     FirstPercent(u32),
 }
 
 impl Whom {
-    /// All of this name.
+    /// Selects all matches of a name.
     pub fn named(name: impl Into<String>) -> Self {
         Self { names: vec![name.into()], ..Self::default() }
     }
 
-    /// A program there.
+    /// Selects a program on the matches of a name.
     pub fn running(name: impl Into<String>, program: impl Into<String>) -> Self {
         Self { program: Some(program.into()), ..Self::named(name) }
     }
 
-    /// For people.
+    /// Returns a human-readable description.
     pub fn text(&self) -> String {
         let names = if self.names.is_empty() { "everybody".to_owned() } else { self.names.join(", ") };
         match self.pick {
@@ -187,7 +188,7 @@ impl Whom {
 }
 
 impl Experiment {
-    /// Sorts lines, and joins the steps of one line: a loop comes by several times.
+    /// Sorts the steps by line and merges repeated ones, since a loop runs a line several times.
     pub(crate) fn tidy(mut self) -> Self {
         self.steps.sort_by_key(|step| step.line);
         let mut steps: Vec<Step> = Vec::new();
@@ -208,7 +209,7 @@ impl Experiment {
         }
         self.steps = steps;
         self.hits.sort_by_key(|hit| (hit.at, hit.line));
-        // Whoever is not told by a step of his own is told by the first one of his line.
+        // A hit without a step of its own is attributed to the first step on its line.
         let with_words = self.steps.iter().filter(|step| !step.words.is_empty());
         let told: BTreeSet<(usize, &str)> = with_words.map(|step| (step.line, step.words.as_str())).collect();
         for hit in &mut self.hits {
@@ -223,7 +224,8 @@ impl Experiment {
 }
 
 impl PartialOrd for Verdict {
-    /// What says more stands above: a line that was refused once is not told as taken, and one that was reached once is.
+    /// Orders verdicts for merging. A line that was skipped once is not reported as imported, unless it was merely not
+    /// reached.
     fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
         let rank = |verdict: &Self| match verdict {
             Self::Aside => 0,

@@ -1,4 +1,4 @@
-//! What people write for other tools, and what becomes of it: an entry of `experiments.txt` each.
+//! Tests for importing experiments of other tools, one for each entry of `experiments.txt`.
 
 use super::{Given, onto, read, recognise};
 use crate::library;
@@ -29,7 +29,7 @@ fn examples() -> Vec<Example<'static>> {
     parts.map(example).collect()
 }
 
-/// Everything that is said about a file, and the scenario that it becomes.
+/// Returns all output for a file, and the resulting scenario.
 fn told(Example { file, given, text, .. }: &Example<'_>, cluster: &Scenario) -> String {
     let Some(tool) = recognise(file, text) else { return "nobody's file".to_owned() };
     let experiment = read(tool, text, given).unwrap_or_else(|problem| panic!("{problem}\n{text}"));
@@ -51,7 +51,7 @@ fn told(Example { file, given, text, .. }: &Example<'_>, cluster: &Scenario) -> 
 }
 
 #[test]
-fn what_people_write_is_taken_or_told_why_not() {
+fn examples_are_imported_or_skipped_with_a_reason() {
     let cluster = library::find("stretch-cluster").unwrap().scenario().unwrap();
     let mut wrong = Vec::new();
     let examples = examples();

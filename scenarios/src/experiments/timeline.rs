@@ -1,8 +1,8 @@
-//! What is going on at each moment of an experiment, and since which line.
+//! Tracks which faults are active at each moment of an experiment, and which line started them.
 //!
-//! Commands change the state of a device, a packet filter, a process. Whoever reads them says after each what that state does
-//! now; what it did not do before begins, what it does no more is over. So it does not matter by which of many commands something
-//! is undone.
+//! Commands change the state of a device, a packet filter or a process. After each command, the reader sets the effects
+//! that the state now has: new effects start and missing ones end. So it does not matter which of several possible
+//! commands undoes a fault.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,13 +11,13 @@ use models::time::Span;
 use super::step::{FIRST_OF, Hit, ONE_OF, Pick, Whom};
 use crate::fault::Fault;
 
-/// Most faults of an experiment. Many are one in the schedule, where two ways of a line were cut by two commands.
+/// Maximum number of faults in an experiment. Several may become one in the schedule, such as two one-way cuts.
 pub(super) const MAX_HITS: usize = 50_000;
 
-/// How long something lasts that is undone with no time in between: what ran meanwhile is nobody's business here.
+/// Assumed duration of a fault that is undone with no wait in between, since whatever ran meanwhile is not imported.
 const MEANWHILE: Span = Span::from_secs(60);
 
-/// One thing that a state does.
+/// One effect of a state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Effect {
     pub fault: Fault,
@@ -25,28 +25,28 @@ pub(super) struct Effect {
     pub toward: Whom,
 }
 
-/// All that went wrong so far.
+/// The faults of an experiment so far.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Timeline {
-    /// The time since the beginning.
+    /// Time since the start of the experiment.
     pub now: Span,
-    /// The command that is carried out, in the words of its step.
+    /// Text of the current step.
     pub words: String,
-    /// Time was taken to go by that the file does not tell.
+    /// Whether a wait was assumed that the file does not specify.
     pub assumed: bool,
     /// Line of the first fault that did not fit within [`MAX_HITS`].
     pub overflow: Option<usize>,
     hits: Vec<Hit>,
-    /// Those that last, by whose state they belong to.
+    /// Indices of the active faults, by state.
     open: BTreeMap<String, Vec<usize>>,
-    /// Those that somebody else ends at once, unless the experiment does it later.
+    /// Indices of the faults that end immediately by themselves, unless the experiment ends them later.
     fleeting: Vec<usize>,
-    /// When states end by themselves.
+    /// Times at which states expire.
     ends: BTreeMap<String, Span>,
 }
 
 impl Timeline {
-    /// From now on `state` does exactly this.
+    /// Replaces the effects of `state` from now on.
     pub(super) fn set(&mut self, state: &str, effects: Vec<Effect>, line: usize) {
         let before = self.open.remove(state).unwrap_or_default();
         let end = self.ends.remove(state);
@@ -81,12 +81,12 @@ impl Timeline {
         }
     }
 
-    /// What `state` does now ends by itself `at` a time, unless the experiment ends it before.
+    /// Makes the current effects of `state` expire `at` a time, unless the experiment ends them earlier.
     pub(super) fn ends(&mut self, state: &str, at: Span) {
         self.ends.insert(state.to_owned(), at);
     }
 
-    /// Ends what ends by itself until then.
+    /// Ends the states that expire by `then`.
     fn end_until(&mut self, then: Span) {
         let due: Vec<(String, Span)> =
             self.ends.iter().filter(|(_, at)| **at <= then).map(|(state, at)| (state.clone(), *at)).collect();
@@ -96,19 +96,19 @@ impl Timeline {
         }
     }
 
-    /// Whether it would do nothing if it ended now.
+    /// Whether the fault would have no effect if it ended now.
     fn is_over_at_once(&self, hit: &Hit) -> bool {
-        // An interface that goes down and up again is one that is configured anew.
+        // Taking an interface down and straight up again reconfigures it.
         hit.at == self.now && !is_momentary(&hit.fault) && !matches!(hit.fault, Fault::LinkDown { .. })
     }
 
-    /// What began just now lasts for a while, even if the file does not say so.
+    /// Assumes a wait, so that a fault that just started lasts a while.
     pub(super) fn meanwhile(&mut self) {
         self.wait(MEANWHILE);
         self.assumed = true;
     }
 
-    /// The lines and words of what still lasts and nobody else ends.
+    /// Returns the line and text of each active fault that will not end by itself.
     pub(super) fn lasting(&self) -> Vec<(usize, String)> {
         let open = self.open.iter().filter(|(state, _)| !self.ends.contains_key(*state)).flat_map(|(_, all)| all);
         let open = open.filter(|index| !self.fleeting.contains(index));
@@ -116,16 +116,16 @@ impl Timeline {
         lines.into_iter().collect()
     }
 
-    /// What `state` does already, and this too.
+    /// Adds an effect to `state`.
     pub(super) fn add(&mut self, state: &str, effect: Effect, line: usize) {
         let mut effects = self.of(state);
         effects.push(effect);
         self.set(state, effects, line);
     }
 
-    /// What `state` does from now on, for a moment only, unless the experiment ends it itself later.
+    /// Adds an effect that is momentary, unless the experiment ends it explicitly later.
     pub(super) fn fleeting(&mut self, state: &str, effect: Effect, line: usize) {
-        // Who is killed again has come back in between.
+        // A process that is killed again has restarted in between.
         if let Some(before) = self.open.remove(state) {
             before.into_iter().for_each(|index| self.hits[index].until = Some(self.hits[index].at));
         }
@@ -134,24 +134,24 @@ impl Timeline {
         self.fleeting.extend(first..self.hits.len());
     }
 
-    /// What `state` does now.
+    /// Returns the current effects of `state`.
     pub(super) fn of(&self, state: &str) -> Vec<Effect> {
         let open = self.open.get(state).into_iter().flatten().map(|index| &self.hits[*index]);
         open.map(|hit| Effect { fault: hit.fault.clone(), whom: hit.whom.clone(), toward: hit.toward.clone() })
             .collect()
     }
 
-    /// Whether this has happened to them, now or before.
+    /// Whether this fault has been applied to this target, now or earlier.
     pub(super) fn has_been(&self, fault: &Fault, whom: &Whom) -> bool {
         self.hits.iter().any(|hit| hit.fault == *fault && hit.whom == *whom)
     }
 
-    /// The states that do something now and whose names begin so.
+    /// Returns the active states whose names start with `beginning`.
     pub(super) fn states(&self, beginning: &str) -> Vec<String> {
         self.open.keys().filter(|state| state.starts_with(beginning)).cloned().collect()
     }
 
-    /// Something that is over by itself.
+    /// Adds a fault that ends by itself after `duration`.
     pub(super) fn once(&mut self, effect: Effect, duration: Span, line: usize) {
         if self.hits.len() < MAX_HITS {
             self.hits.push(effect.chosen().into_hit(line, &self.words, self.now, Some(self.now + duration)));
@@ -160,18 +160,18 @@ impl Timeline {
         }
     }
 
-    /// How many faults there were so far.
+    /// Returns the number of faults so far.
     pub(super) fn count(&self) -> usize {
         self.hits.len()
     }
 
-    /// Time goes by.
+    /// Advances the time.
     pub(super) fn wait(&mut self, span: Span) {
         self.now = Span::from_ns(self.now.as_ns().saturating_add(span.as_ns()));
         self.end_until(self.now);
     }
 
-    /// All that happened. What was undone in the moment that it began, did not.
+    /// Returns all faults, except those that were undone at the moment they started.
     pub(super) fn finish(mut self) -> Vec<Hit> {
         self.end_until(Span::MAX);
         for index in self.fleeting {
@@ -189,18 +189,18 @@ impl Effect {
         Hit { line, words, at, until, fault: self.fault, whom: self.whom, toward: self.toward }
     }
 
-    /// Somebody who was called `1 of NAME`, as one of those who are called so.
+    /// Converts target names such as `1 of NAME` to the corresponding pick.
     fn chosen(mut self) -> Self {
         for whom in [&mut self.whom, &mut self.toward] {
             let [name] = &whom.names[..] else { continue };
             if let Some(rest) = name.strip_prefix(ONE_OF) {
-                // Without a name it is one of all.
+                // Without a name, it selects one of all.
                 let names = rest.split('|').filter(|name| !name.is_empty()).map(str::to_owned);
                 (whom.names, whom.pick) = (names.collect(), Pick::Some(1));
             } else if let Some(rest) = name.strip_prefix(FIRST_OF) {
                 (whom.names, whom.pick) = (vec![rest.to_owned()], Pick::First(1));
             } else if whom.pick == Pick::All && !name.starts_with('$') && name.contains('$') && !name.contains('=') {
-                // `kafka$ID`: which one it is, is known only when it happens.
+                // `kafka$ID`: the target is only known at run time.
                 whom.pick = Pick::Some(1);
             }
         }
@@ -208,7 +208,7 @@ impl Effect {
     }
 }
 
-/// Whether a fault has done its harm when it is over at once.
+/// Whether a fault has an effect even with zero duration.
 fn is_momentary(fault: &Fault) -> bool {
     matches!(
         fault,

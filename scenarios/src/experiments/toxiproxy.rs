@@ -1,6 +1,6 @@
-//! Toxiproxy: toxics, from its command line, its interface over HTTP, and files of proxies.
+//! Imports Toxiproxy toxics from its command line, its HTTP API and proxy definition files.
 //!
-//! A proxy stands between the clients of one port and the server behind it. It is known here by its name, which says who the server is.
+//! A proxy sits between a server's port and its clients. The proxy's name identifies the server.
 
 use models::time::Span;
 
@@ -17,16 +17,16 @@ use crate::yaml::node::Node;
 
 const TYPES: &[&str] = &["latency", "bandwidth", "slow_close", "timeout", "reset_peer", "slicer", "limit_data"];
 
-/// Who stands behind a proxy: whom its name means, or else the machine that it leads to.
+/// Returns the server behind a proxy: its own name, or its upstream host if only that looks like a server.
 pub(super) fn server(proxy: &str, upstream: &str) -> String {
     let (host, _) = upstream.rsplit_once(':').unwrap_or((upstream, ""));
     if !is_kafkas(proxy) && is_kafkas(host) { host.to_owned() } else { proxy.to_owned() }
 }
 
-/// What a toxic does: `attribute` gives the values that its type has.
+/// Translates a toxic. `attribute` looks up its attributes.
 ///
 /// # Errors
-/// There is no such toxic, or it is not modelled.
+/// The toxic does not exist or is not simulated.
 pub(super) fn toxic(
     kind: &str,
     upstream: bool,
@@ -35,7 +35,7 @@ pub(super) fn toxic(
 ) -> Result<Deed, (Severity, String)> {
     let server = Whom::named(proxy);
     let mut ports = Vec::new();
-    // A proxy is in front of one port; without one in its name that of its kind is meant.
+    // A proxy covers one port, which is inferred from the kind of server in its name.
     let port =
         if proxy.to_lowercase().contains("zoo") || proxy.to_lowercase().starts_with("zk") { "2181" } else { "9092" };
     ports::read(port, &mut ports).map_err(|text| (Severity::Notice, text))?;
@@ -60,12 +60,12 @@ pub(super) fn toxic(
             Ok(on(Fault::Impair { route, netem: Netem { rate: Some(rate), ..Netem::default() } }))
         }
         "timeout" => {
-            Ok(on(Fault::cut(route)).differs("data under way arrives after the cut; toxiproxy throws it away"))
+            Ok(on(Fault::cut(route)).differs("data in flight arrives after the cut, whereas toxiproxy discards it"))
         }
         "reset_peer" => Ok(on(Fault::Cut { route, mode: Mode::Reset })),
         "slow_close" | "slicer" | "limit_data" => Err((
             Severity::Notice,
-            format!("`{kind}` works on parts of a stream, which the simulated TCP does not have"),
+            format!("`{kind}` acts on parts of a stream, which the simulated TCP does not model"),
         )),
         other => {
             Err((Severity::Error, format!("toxiproxy has no toxic `{other}`{}", hint(other, TYPES.iter().copied()))))
@@ -73,28 +73,28 @@ pub(super) fn toxic(
     }
 }
 
-/// A proxy that is switched off: it refuses, and closes what is there.
+/// Translates a disabled proxy, which refuses new connections and closes existing ones.
 pub(super) fn down(proxy: &str) -> Deed {
     let port = if proxy.to_lowercase().contains("zoo") || proxy.to_lowercase().starts_with("zk") { 2181 } else { 9092 };
     let route = Route { ports: ports::both(vec![models::id::Port(port)]), both_ways: true, ..Route::default() };
     Deed::one(Fault::Cut { route, mode: Mode::Reset }, Whom::named(proxy))
 }
 
-/// What `toxiproxy-cli` was told.
+/// A parsed `toxiproxy-cli` command.
 pub(super) enum Command {
-    /// A toxic of this name, or a proxy that is down.
+    /// Adds the named toxic, or disables a proxy.
     Begin(String, Deed),
-    /// The toxic of that name is gone; without one, all of the proxy.
+    /// Removes the named toxic or, without a name, all toxics of the proxy.
     End(String),
-    /// A proxy is switched off or on.
+    /// Disables or enables a proxy.
     Toggle(String),
     Aside,
 }
 
-/// Reads a command line.
+/// Parses a command line.
 ///
 /// # Errors
-/// What the tool refuses, or what is not modelled.
+/// The tool rejects the command, or it is not simulated.
 pub(super) fn command(words: &[String]) -> Result<Command, (Severity, String)> {
     let (flags, operands) = flags(words);
     let get = |names: &[&str]| names.iter().find_map(|name| flags.get(*name)).map(String::as_str);
@@ -103,7 +103,7 @@ pub(super) fn command(words: &[String]) -> Result<Command, (Severity, String)> {
         "toggle" => Ok(Command::Toggle(operands.next().unwrap_or_default().to_owned())),
         "toxic" | "t" => {
             let verb = operands.next().unwrap_or_default();
-            // `-d` and `-u` take no value, and the proxy stands behind them.
+            // `-d` and `-u` take no value, so the word after them is the proxy.
             let swallowed = get(&["d", "downstream", "u", "upstream"]).filter(|word| !word.is_empty());
             let proxy = operands.next().or(swallowed).unwrap_or_default();
             let upstream = flags.contains_key("u") || flags.contains_key("upstream");
@@ -113,7 +113,7 @@ pub(super) fn command(words: &[String]) -> Result<Command, (Severity, String)> {
             let state = format!("toxic:{proxy}:{name}");
             match verb {
                 "add" | "a" => {
-                    // Several `-a` stand behind one another; the last one is in the flags.
+                    // `-a` may be repeated, and the flags keep only the last one.
                     let attributes: Vec<&str> =
                         words.iter().filter(|word| word.contains('=')).map(String::as_str).collect();
                     let attribute = |name: &str| {
@@ -123,7 +123,7 @@ pub(super) fn command(words: &[String]) -> Result<Command, (Severity, String)> {
                     };
                     let mut deed = toxic(kind, upstream, proxy, attribute)?;
                     if get(&["toxicity", "tox"]).is_some_and(|share| share != "1" && share != "1.0") {
-                        deed = deed.differs("all connections are hit, not a share of them");
+                        deed = deed.differs("all connections are affected, regardless of `toxicity`");
                     }
                     Ok(Command::Begin(state, deed))
                 }
@@ -141,7 +141,7 @@ pub(super) fn is_mine(document: &Node) -> bool {
     first.is_some_and(|proxy| proxy.get("upstream").is_some() && proxy.get("listen").is_some())
 }
 
-/// Reads a file of proxies. Most have no toxics: then nothing goes wrong.
+/// Imports a file of proxies. Most have no toxics and so inject no faults.
 pub(super) fn read(text: &str, _given: &Given) -> Result<Experiment, Problem> {
     let mut source = Source::new(text);
     for proxy in document::documents(text)?.iter().flat_map(|document| items(Some(document))) {
@@ -164,7 +164,7 @@ pub(super) fn read(text: &str, _given: &Given) -> Result<Experiment, Problem> {
                     source.wrong(value.at, format!("`{}: {text}`: expected a whole number", key.name));
                 }
             }
-            // `1000.0` is refused by toxiproxy, and meant all the same.
+            // Toxiproxy rejects `1000.0`, but the intended value is clear.
             let whole = |text: &str| text.split_once('.').map_or(text, |(whole, _)| whole).parse().ok();
             let attribute = |name: &str| attributes?.text(name).and_then(whole);
             let upstream = toxic.text("stream") == Some("upstream");

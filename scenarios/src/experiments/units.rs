@@ -1,10 +1,10 @@
-//! Numbers as the tools write them.
+//! Parsers for the number formats of chaos tools.
 
 use models::time::Span;
 
 use crate::units::{Share, parse_share, parse_span};
 
-/// A length of time in tc's words; the second value says that the unit was missing.
+/// Parses a duration in tc's format. The second value is whether the unit was missing.
 pub(super) fn tc_time(text: &str) -> Option<(Span, bool)> {
     let lower = text.to_ascii_lowercase();
     if lower.bytes().all(|b| b.is_ascii_digit() || b == b'.') {
@@ -21,24 +21,24 @@ pub(super) fn tc_time(text: &str) -> Option<(Span, bool)> {
     parse_span(&format!("{}{unit}", with_zero(number))).map(|span| (span, false))
 }
 
-/// A length of time in seconds, or in Go's words: `30`, `1m30s`, `500ms`.
+/// Parses a duration in seconds or in Go's format: `30`, `1m30s`, `500ms`.
 pub(super) fn seconds(text: &str) -> Option<Span> {
     let text = text.trim();
     let is_bare = !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit() || b == b'.');
     parse_span(&if is_bare { format!("{}s", with_zero(text)) } else { text.to_owned() })
 }
 
-/// A length of time in milliseconds, without a unit.
+/// Parses a duration in milliseconds, without a unit.
 pub(super) fn milliseconds(text: &str) -> Option<Span> {
     text.trim().parse().ok().filter(|ms: &u64| *ms <= u64::MAX / 1_000_000).map(Span::from_ms)
 }
 
-/// Percent, with or without the sign.
+/// Parses a percentage, with or without the `%` sign.
 pub(super) fn percent(text: &str) -> Option<Share> {
     parse_share(&format!("{}%", with_zero(text.trim().trim_end_matches('%').trim_end())))
 }
 
-/// A share written as a fraction of one: `0.3`.
+/// Parses a share written as a fraction of one, such as `0.3`.
 pub(super) fn fraction(text: &str) -> Option<Share> {
     let (whole, decimals) = text.trim().split_once('.').unwrap_or((text.trim(), ""));
     let whole: u32 = if whole.is_empty() && !decimals.is_empty() { 0 } else { whole.parse().ok()? };
@@ -48,7 +48,7 @@ pub(super) fn fraction(text: &str) -> Option<Share> {
     (all_digits && (whole == 0 || (whole == 1 && ppm == 0))).then(|| Share::from_ppm(whole * 1_000_000 + ppm))
 }
 
-/// Bits a second in tc's words, where `bps` is bytes a second; the second value says that it was.
+/// Parses a rate in tc's format to bits per second. The second value is whether the unit was `bps`, which is bytes.
 pub(super) fn tc_rate(text: &str) -> Option<(u64, bool)> {
     let lower = text.to_ascii_lowercase();
     let split = lower.find(|c: char| c.is_ascii_alphabetic()).unwrap_or(lower.len());
@@ -72,7 +72,7 @@ pub(super) fn tc_rate(text: &str) -> Option<(u64, bool)> {
     Some((bits, bytes)).filter(|(bits, _)| *bits > 0)
 }
 
-/// Bytes as `fallocate`, `dd` and `stress` write them: `50G`, `1MiB`, `1024`.
+/// Parses a size in the format of `fallocate`, `dd` and `stress`: `50G`, `1MiB`, `1024`.
 pub(super) fn size(text: &str) -> Option<u64> {
     let split = text.find(|c: char| c.is_ascii_alphabetic()).unwrap_or(text.len());
     let (number, unit) = text.split_at(split);
@@ -91,7 +91,7 @@ pub(super) fn size(text: &str) -> Option<u64> {
     scaled(number, unit)
 }
 
-/// `number * unit`, rounded down.
+/// Returns `number * unit`, rounded down.
 fn scaled(number: &str, unit: u64) -> Option<u64> {
     let (whole, decimals) = number.split_once('.').unwrap_or((number, ""));
     if !(whole.len() + decimals.len() > 0 && decimals.len() <= 9 && decimals.bytes().all(|b| b.is_ascii_digit())) {
@@ -102,7 +102,7 @@ fn scaled(number: &str, unit: u64) -> Option<u64> {
     whole.checked_mul(unit)?.checked_add(u64::try_from(part).ok()?)
 }
 
-/// Whether a text is a number to a reader of YAML.
+/// Whether a YAML parser would read the text as a number.
 pub(super) fn is_number(text: &str) -> bool {
     let digits = text.strip_prefix(['-', '+']).unwrap_or(text);
     let one_point = digits.bytes().filter(|b| *b == b'.').count() <= 1;
@@ -111,7 +111,7 @@ pub(super) fn is_number(text: &str) -> bool {
         && digits.bytes().all(|b| b.is_ascii_digit() || b == b'.')
 }
 
-/// A decimal number in millionths.
+/// Parses a decimal number to millionths.
 pub(super) fn millionths(text: &str) -> Option<i128> {
     let (negative, digits) = text.strip_prefix('-').map_or((false, text), |digits| (true, digits));
     let (whole, part) = digits.split_once('.').unwrap_or((digits, ""));

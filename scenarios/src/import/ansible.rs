@@ -560,12 +560,12 @@ impl Deployment<'_> {
 /// Groups servers into ensembles. There is one ensemble, unless the brokers' `zookeeper.connect` lists split the
 /// servers into disjoint sets and some brokers share a list.
 fn ensembles<'a>(servers: &[&'a str], brokers: &[Source]) -> Vec<Vec<&'a str>> {
-    let told = |broker: &Source| -> Vec<&'a str> {
+    let listed_by = |broker: &Source| -> Vec<&'a str> {
         let connect = broker.value("zookeeper.connect").unwrap_or_default();
         let is_told = |server: &&&str| connect.split([',', '/']).any(|one| split_host(one.trim()).0 == **server);
         servers.iter().filter(is_told).copied().collect()
     };
-    let lists: Vec<Vec<&str>> = brokers.iter().map(told).collect();
+    let lists: Vec<Vec<&str>> = brokers.iter().map(listed_by).collect();
     let mut distinct = lists.clone();
     distinct.sort();
     distinct.dedup();

@@ -176,9 +176,10 @@ pub(super) fn settle(containers: &mut [Container], files: &[File<'_>], findings:
         let is_left = |(name, text): &&File<'_>| kind(name, text) == Some(of) && !is_mounted(name);
         let files: Vec<&File<'_>> = files.iter().filter(is_left).collect();
         // If all brokers have settings, the file is the base that a custom image's variables override.
-        let merges = of == Kind::Broker && !containers.iter().any(|container| container.is_open(of));
-        let takes =
-            |it: &Container| it.is_open(of) || merges && it.is_broker() && it.image.is_own() && it.mounted.is_none();
+        let merges = of == Kind::Broker && !containers.iter().any(|container| container.lacks_settings(of));
+        let takes = |it: &Container| {
+            it.lacks_settings(of) || merges && it.is_broker() && it.image.is_own() && it.mounted.is_none()
+        };
         let mut open: Vec<&mut Container> = containers.iter_mut().filter(|container| takes(container)).collect();
         if let (Some((file, _)), true) = (files.first(), open.is_empty()) {
             findings.error(Place { file, line: 1 }, IN_VAIN);
@@ -261,8 +262,8 @@ pub(super) fn sources(
         brokers = unsettled(containers, findings);
     }
     if brokers.is_empty() {
-        let is_open = |container: &&Container| container.is_called(&["kafka", "broker"]) && !container.is_tool();
-        if let Some(container) = containers.iter().find(is_open) {
+        let is_candidate = |container: &&Container| container.is_called(&["kafka", "broker"]) && !container.is_tool();
+        if let Some(container) = containers.iter().find(is_candidate) {
             let name = &container.name;
             let message = match &container.missing {
                 Some(map) => format!(
@@ -319,7 +320,7 @@ fn unsettled(containers: &[Container], findings: &mut Findings) -> Vec<Source> {
         .filter(|container| container.is_zookeeper())
         .map(|container| container.name.as_str())
         .collect();
-    let is_open =
+    let is_candidate =
         |container: &&Container| container.image.is_kafka() && !container.is_tool() && !container.is_zookeeper();
     let is_alone = |container: &&Container| {
         let is_broker =
@@ -330,7 +331,7 @@ fn unsettled(containers: &[Container], findings: &mut Findings) -> Vec<Source> {
         return container.alone(findings);
     }
     let mut brokers = Vec::new();
-    for container in containers.iter().filter(is_open).filter(|_| !zookeeper.is_empty()) {
+    for container in containers.iter().filter(is_candidate).filter(|_| !zookeeper.is_empty()) {
         let text =
             "a broker's settings are inside its image; using the defaults and all ZooKeeper servers in this file";
         findings.assume(Place { file: &container.file, line: container.line }, text);
@@ -418,7 +419,7 @@ impl Container {
     }
 
     /// Whether it looks like a process of kind `of` but has no settings yet.
-    pub(super) fn is_open(&self, of: Kind) -> bool {
+    pub(super) fn lacks_settings(&self, of: Kind) -> bool {
         match of {
             Kind::Broker => self.is_called(&["kafka", "broker"]) && !self.is_broker() && !self.is_tool(),
             _ => self.is_zookeeper() && self.mounted.is_none(),

@@ -104,7 +104,7 @@ fn made_by_hand(containers: &[Container], beside: Beside<'_>, findings: &mut Fin
     for (of, names) in
         [(Kind::Broker, &["server.properties"][..]), (Kind::Ensemble, &["zoo.cfg", "zookeeper.properties"])]
     {
-        let mut open = containers.iter().filter(|container| container.is_open(of));
+        let mut open = containers.iter().filter(|container| container.lacks_settings(of));
         let named = open.find_map(|container| Some((container, container.missing.as_ref()?)));
         let Some((container, map)) = named else { continue };
         let folders = [String::new(), "config/".to_owned(), "conf/".to_owned(), format!("{map}/")];

@@ -91,10 +91,10 @@ pub(super) fn placed(
         };
         found.push(Some(mine.into_iter().fold(Group::default(), join)));
     }
-    let is_open = |group: &Option<Group>| group.as_ref().is_some_and(|group| group.brokers.is_empty());
+    let is_unmatched = |group: &Option<Group>| group.as_ref().is_some_and(|group| group.brokers.is_empty());
     // If one machine has several names, ports distinguish the clusters.
-    if own.len() > 1 && found.iter().filter(|group| is_open(group)).count() == own.len() {
-        for (cluster, found) in clusters.iter().zip(&mut found).filter(|(_, group)| is_open(group)) {
+    if own.len() > 1 && found.iter().filter(|group| is_unmatched(group)).count() == own.len() {
+        for (cluster, found) in clusters.iter().zip(&mut found).filter(|(_, group)| is_unmatched(group)) {
             let there = |(_, group): &(String, Group)| shares_port(group, &cluster.bootstrap);
             if let (Some(at), 1) = (own.iter().position(there), own.iter().filter(|one| there(one)).count()) {
                 let key = format!("{}.bootstrap.servers", cluster.alias);
@@ -103,8 +103,8 @@ pub(super) fn placed(
             }
         }
     }
-    if let ([_], 1) = (&own[..], found.iter().filter(|group| is_open(group)).count())
-        && let Some(index) = found.iter().position(is_open)
+    if let ([_], 1) = (&own[..], found.iter().filter(|group| is_unmatched(group)).count())
+        && let Some(index) = found.iter().position(is_unmatched)
         && let Some((_, group)) = own.pop()
     {
         let text = format!(

@@ -112,10 +112,10 @@ impl ImportedCluster {
 
     /// Operators who leave the default at 1 usually create topics with more replicas.
     fn single_replicas(&self) -> Option<String> {
-        let is_open = self.answers.replication_factor.is_none() && self.replication_factor() == 1;
+        let is_default = self.answers.replication_factor.is_none() && self.replication_factor() == 1;
         let text =
             "assumed: topics have one replica, from `default.replication.factor` (change with --replication-factor)";
-        (is_open && self.cluster.kafka.brokers.len() > 1).then(|| text.to_owned())
+        (is_default && self.cluster.kafka.brokers.len() > 1).then(|| text.to_owned())
     }
 
     fn raised_replication_factor(&self) -> Option<String> {

@@ -75,7 +75,7 @@ impl Player<'_, '_> {
         let holds = |condition: &str| {
             let condition = self.deployment.text(condition, context);
             let expression = self.deployment.environment.compile_expression(&condition).ok()?;
-            let is_open = |name: &String| {
+            let is_unknown = |name: &String| {
                 let value = context.get_attr(name).unwrap_or_default();
                 // Facts and registered results exist only at run time. Other variables may be undefined on purpose.
                 let may_lack = condition.contains("defined") || condition.contains("default");
@@ -83,7 +83,7 @@ impl Player<'_, '_> {
                     || value.as_str().is_some_and(jinja::is_template)
             };
             let value = expression.eval(context.clone()).ok().filter(|value| !value.is_undefined())?;
-            (!expression.undeclared_variables(false).iter().any(is_open)).then(|| value.is_true())
+            (!expression.undeclared_variables(false).iter().any(is_unknown)).then(|| value.is_true())
         };
         let all: Vec<Option<bool>> = conditions.into_iter().map(holds).collect();
         if all.contains(&Some(false)) { Some(false) } else { all.into_iter().try_fold(true, |_, holds| holds) }

@@ -1,4 +1,4 @@
-//! What ChaosBlade knows: targets, actions and their flags.
+//! ChaosBlade's targets, actions and flags.
 
 /// Flags that every action has.
 pub(super) const COMMON: &[&str] = &[
@@ -40,7 +40,7 @@ pub(super) const COMMON: &[&str] = &[
     "image-version",
     "cgroup-root",
 ];
-/// Flags of actions that shape packets.
+/// Flags of the traffic-shaping actions.
 pub(super) const SHAPING: &[&str] = &[
     "interface",
     "local-port",
@@ -55,7 +55,7 @@ pub(super) const SHAPING: &[&str] = &[
 const PROCESS: &[&str] =
     &["process", "process-cmd", "pid", "local-port", "count", "signal", "exclude-process", "ignore-not-found"];
 
-/// Targets and actions with their flags.
+/// Each target and action with its own flags, and whether it also takes the traffic-shaping flags.
 pub(super) const ACTIONS: &[(&str, &str, &[&str], bool)] = &[
     ("network", "delay", &["time", "offset"], true),
     ("network", "loss", &["percent"], true),

@@ -1,4 +1,4 @@
-//! ChaosBlade: command lines, and the same in YAML.
+//! Imports ChaosBlade command lines and YAML resources.
 
 mod known;
 
@@ -20,10 +20,10 @@ use crate::nearest::hint;
 use crate::netem::{Correlated, Loss, Netem};
 use crate::units::Share;
 
-/// Flags with their values; those without one have an empty value.
+/// Flags by name. A flag without a value maps to the empty string.
 pub(super) type Flags = BTreeMap<String, String>;
 
-/// `--name value`, `--name=value` and `--name` as flags; the other words.
+/// Splits words into flags (`--name value`, `--name=value`, `--name`) and operands.
 pub(super) fn flags(words: &[String]) -> (Flags, Vec<&str>) {
     let (mut flags, mut operands) = (Flags::new(), Vec::new());
     let mut words = words.iter().take_while(|word| *word != ">").peekable();
@@ -42,15 +42,15 @@ pub(super) fn flags(words: &[String]) -> (Flags, Vec<&str>) {
     (flags, operands)
 }
 
-/// Whether a word is no flag: a negative number is none.
+/// Whether a word is a value rather than a flag. A negative number is a value.
 fn is_value(word: &str) -> bool {
     word.strip_prefix('-').is_none_or(|rest| rest.starts_with(|c: char| c.is_ascii_digit()))
 }
 
-/// What `blade create` does with these words behind it, on the machine `here`.
+/// Translates the arguments of `blade create`, run on the host `here`.
 ///
 /// # Errors
-/// What the tool refuses, or what is not modelled; how bad that is.
+/// The severity and the reason if the tool rejects the command or the action is not simulated.
 pub(super) fn create(words: &[String], here: &str) -> Result<Deed, (Severity, String)> {
     let (flags, operands) = flags(words);
     let mut operands = operands.into_iter();
@@ -75,7 +75,7 @@ fn whom(flags: &Flags, here: &str) -> Whom {
         None => get(&["labels"]).cloned().into_iter().collect(),
     };
     let number = |name| flags.get(name).and_then(|value| value.parse().ok());
-    // The operator takes the pods as they are listed, unless it is told to draw.
+    // The operator takes the pods in list order unless `--random` is set.
     let is_drawn = flags.get("random").is_some_and(|value| value != "false");
     let pick = match (number("evict-count"), number("evict-percent")) {
         (Some(count), _) if is_drawn => Pick::Some(count),
@@ -109,9 +109,9 @@ fn deed(target: &str, action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (
     let is_known = |flag: &&String| known().chain(COMMON.iter().copied()).any(|known| known == flag.as_str());
     let unknown = flags.keys().filter(|flag| !is_known(flag)).map(|flag| {
         let meant = match (action, flag.as_str()) {
-            ("drop", "remote-ip") => "; it is called `--destination-ip`".to_owned(),
-            ("drop", "remote-port") => "; it is called `--destination-port`".to_owned(),
-            ("drop", "local-port") => "; it is called `--source-port`".to_owned(),
+            ("drop", "remote-ip") => "; use `--destination-ip`".to_owned(),
+            ("drop", "remote-port") => "; use `--destination-port`".to_owned(),
+            ("drop", "local-port") => "; use `--source-port`".to_owned(),
             ("drop", "interface") => "; it drops on all interfaces".to_owned(),
             _ => hint(flag, known()),
         };
@@ -125,7 +125,7 @@ fn deed(target: &str, action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (
     let length = match flags.get("timeout") {
         Some(text) => match seconds(text) {
             Some(length) => Some(length),
-            None => return wrong(format!("`--timeout {text}`: expected seconds, or such as 5m")),
+            None => return wrong(format!("`--timeout {text}`: expected seconds or a duration such as 5m")),
         },
         None => None,
     };
@@ -156,7 +156,7 @@ fn whole_percent(flags: &Flags, name: &str) -> Result<Share, (Severity, String)>
     let valid = text.bytes().all(|b| b.is_ascii_digit());
     percent(text)
         .filter(|_| valid)
-        .ok_or_else(|| (Severity::Error, format!("`--{name} {text}`: expected whole percent from 0 to 100")))
+        .ok_or_else(|| (Severity::Error, format!("`--{name} {text}`: expected a whole percentage from 0 to 100")))
 }
 
 fn whole_ms(flags: &Flags, name: &str) -> Result<Span, (Severity, String)> {
@@ -192,22 +192,22 @@ fn network(action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (Severity, S
         let fault = Fault::Cut { route, mode: Mode::Silent };
         let incoming = get("network-traffic") == Some("in");
         let deed = if incoming { Deed::on(fault, peers, whom) } else { Deed::on(fault, whom, peers) };
-        let text = "its rules stand behind those that are there: after an ACCEPT they do nothing";
+        let text = "its rules are appended to the existing ones, so they have no effect after an ACCEPT";
         return Ok(Deed { differences, ..deed }.remark(Severity::Notice, text));
     }
     if matches!(action, "dns" | "dns_down") {
         let name = get("domain").unwrap_or_default();
         if !is_kafkas(name) {
-            return Err((Severity::Notice, format!("nobody in a Kafka cluster asks for the name `{name}`")));
+            return Err((Severity::Notice, format!("no process in a Kafka cluster looks up the name `{name}`")));
         }
         let answer = if action == "dns" { DnsAnswer::Stale } else { DnsAnswer::Error };
         return Ok(Deed::on(Fault::Dns { host: NO_HOST, name: HostId(0), answer }, whom, Whom::named(name)));
     }
     if action == "occupy" {
-        return Err((Severity::Notice, "a port that a server listens on already cannot be taken from it".to_owned()));
+        return Err((Severity::Notice, "a port that a server already listens on cannot be occupied".to_owned()));
     }
     needed(flags, "interface")?;
-    // A peer's port and one's own are alternatives.
+    // The local and the remote port are alternatives.
     port("local-port", &mut ports.src)?;
     port("remote-port", &mut ports.dst)?;
     let share = |flags| whole_percent(flags, "percent").map(Correlated::independent);
@@ -234,8 +234,9 @@ fn network(action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (Severity, S
     let mut deed = Deed::on(Fault::Impair { route: Route { ports, ..Route::default() }, netem }, whom, toward);
     deed.differences = differences;
     if excludes {
-        let text = "with exclusions the machine's ARP goes through the fault as well: after a minute you may not reach it any more. Name those who are meant with `--destination-ip`";
-        deed = deed.remark(Severity::Warning, text).differs("everybody is hit, the excluded ones too");
+        let text = "with exclusions, the fault also affects ARP, so the host may become unreachable after a minute. Select \
+             the peers with `--destination-ip` instead";
+        deed = deed.remark(Severity::Warning, text).differs("all peers are affected, including the excluded ones");
     }
     Ok(deed)
 }
@@ -259,23 +260,24 @@ fn process(action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (Severity, S
         "15" => {
             Ok(Deed::one(Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(90) }, whom).lasting(Span::ZERO))
         }
-        other => Err((Severity::Notice, format!("signal {other} makes no server end"))),
+        other => Err((Severity::Notice, format!("signal {other} does not stop a server"))),
     }
 }
 
 fn machine(target: &str, action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (Severity, String)> {
     match (target, action) {
         ("disk", "fill") => {
-            Ok(Deed::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, whom).differs("the disk is full from then on"))
+            Ok(Deed::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, whom).differs("the disk is filled completely"))
         }
         ("cpu", _) => {
             let fault = Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
-            Ok(Deed::one(fault, whom).differs("each input takes 1ms longer on a busy machine"))
+            Ok(Deed::one(fault, whom).differs("CPU load is simulated as 1ms of extra processing time per event"))
         }
         ("time", _) => {
             let text = needed(flags, "offset")?;
             let ns = seconds(text.trim_start_matches(['-', '+'])).and_then(|span| i64::try_from(span.as_ns()).ok());
-            let ns = ns.ok_or_else(|| (Severity::Error, format!("`--offset {text}`: expected such as 5m30s")))?;
+            let ns =
+                ns.ok_or_else(|| (Severity::Error, format!("`--offset {text}`: expected a duration such as 5m30s")))?;
             let by_ns = if text.starts_with('-') { -ns } else { ns };
             Ok(Deed::one(Fault::ClockJump { host: NO_HOST, by_ns }, whom))
         }
@@ -284,30 +286,30 @@ fn machine(target: &str, action: &str, flags: &Flags, whom: Whom) -> Result<Deed
         ("strace", "delay") | ("pod", "IO") => {
             let text = needed(flags, if target == "pod" { "delay" } else { "time" })?;
             let delay = milliseconds(text).or_else(|| seconds(text));
-            let delay = delay.ok_or_else(|| (Severity::Error, format!("`{text}` is no length of time")))?;
+            let delay = delay.ok_or_else(|| (Severity::Error, format!("`{text}` is not a duration")))?;
             let call =
                 flags.get("syscall-name").or_else(|| flags.get("method")).map(String::as_str).unwrap_or_default();
             let only = |meant: bool| if meant { delay } else { Span::ZERO };
             let (read, sync) = (only(!call.contains("write") && !call.contains("sync")), only(!call.contains("read")));
             let mut deed = Deed::one(Fault::SlowDisk { host: NO_HOST, read, sync }, whom);
             if let Some(percent) = flags.get("percent").filter(|percent| *percent != "100") {
-                deed = deed.differs(format!("all calls are late, not {percent}%"));
+                deed = deed.differs(format!("all calls are delayed, not {percent}%"));
             }
             if flags.get("errno").is_some_and(|errno| !errno.is_empty()) {
-                deed = deed.differs("none of them fails: `fail-disk` is what errors come to");
+                deed = deed.differs("no call fails; use `fail-disk` to simulate I/O errors");
             }
             Ok(deed)
         }
-        _ => Err((Severity::Notice, format!("`{target} {action}` does nothing that the models know"))),
+        _ => Err((Severity::Notice, format!("`{target} {action}` is not simulated"))),
     }
 }
 
-/// Whether a text holds objects of ChaosBlade.
+/// Whether the text contains ChaosBlade resources.
 pub(super) fn is_mine(text: &str) -> bool {
     text.contains("chaosblade.io/")
 }
 
-/// Reads a file of objects.
+/// Imports a file of ChaosBlade resources.
 pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
     let text = document::filled(text, given);
     let mut source = Source::new(&text);
@@ -329,7 +331,7 @@ pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
             for matcher in items(experiment.get("matchers")) {
                 source.only(matcher, &["name", "value"], "a matcher");
                 if !matches!(matcher.get("value").map(|value| &value.value), Some(crate::yaml::node::Value::List(_))) {
-                    source.wrong(matcher.at, "`value` must be a list of texts, such as [\"eth0\"]");
+                    source.wrong(matcher.at, "`value` must be a list of strings, such as [\"eth0\"]");
                 }
                 flags.insert(matcher.text("name").unwrap_or_default().to_owned(), list(matcher.get("value")).join(","));
             }

@@ -1,10 +1,11 @@
-//! `conditionalBranches`: with which templates a workflow goes on after a task.
+//! `conditionalBranches`: the templates with which a workflow continues after a task.
 
 use crate::experiments::document::{Source, items, list};
 use crate::experiments::step::Verdict;
 use crate::yaml::node::Node;
 
-/// The templates that follow a task which succeeds. Of branches that depend on more than the file says the first one is taken.
+/// Returns the templates that follow a successful task. Of the branches whose condition cannot be evaluated, the first
+/// is assumed to run.
 pub(super) fn taken<'n>(source: &mut Source<'_>, template: &'n Node) -> Vec<&'n str> {
     let printed = printed(template);
     let (mut targets, mut has_guessed) = (Vec::new(), false);
@@ -16,11 +17,11 @@ pub(super) fn taken<'n>(source: &mut Source<'_>, template: &'n Node) -> Vec<&'n 
         let expression = branch.text("expression").unwrap_or_default();
         let verdict = match holds(expression, printed.as_deref()) {
             Some(true) => Verdict::Taken,
-            Some(false) => Verdict::Refused(format!("`{expression}` does not hold")),
-            None if has_guessed => Verdict::Refused(format!("`{expression}` is taken not to hold")),
+            Some(false) => Verdict::Refused(format!("`{expression}` is false")),
+            None if has_guessed => Verdict::Refused(format!("`{expression}` is assumed to be false")),
             None => {
                 has_guessed = true;
-                Verdict::Differs(format!("`{expression}` is taken to hold"))
+                Verdict::Differs(format!("`{expression}` is assumed to be true"))
             }
         };
         if !matches!(verdict, Verdict::Refused(_)) {
@@ -31,14 +32,14 @@ pub(super) fn taken<'n>(source: &mut Source<'_>, template: &'n Node) -> Vec<&'n 
     targets
 }
 
-/// What a task prints, if that is all it does.
+/// Returns a task's output, if the task is just an `echo`.
 fn printed(template: &Node) -> Option<String> {
     let container = template.get("task")?.get("container")?;
     let words = [list(container.get("command")), list(container.get("args"))].concat();
     words.strip_prefix(&["echo"]).map(|words| words.join(" "))
 }
 
-/// Whether comparisons, joined by `&&` and `||`, hold; `None` where that is not known. An empty expression always does.
+/// Evaluates comparisons joined by `&&` and `||`. Returns `None` if the result is unknown. An empty expression is true.
 fn holds(expression: &str, printed: Option<&str>) -> Option<bool> {
     if expression.trim().is_empty() {
         return Some(true);
@@ -50,7 +51,7 @@ fn holds(expression: &str, printed: Option<&str>) -> Option<bool> {
     decided_by(true, expression.split("||").map(all))
 }
 
-/// `decisive` if any part is; else its opposite, unless a part is not known.
+/// Returns `decisive` if any part equals it, `None` if any part is unknown, and the opposite otherwise.
 fn decided_by(decisive: bool, parts: impl Iterator<Item = Option<bool>>) -> Option<bool> {
     let parts: Vec<Option<bool>> = parts.collect();
     if parts.contains(&Some(decisive)) { Some(decisive) } else { (!parts.contains(&None)).then_some(!decisive) }

@@ -15,7 +15,7 @@ pub(super) const FIELDS: &[&str] =
     &["action", "volumePath", "path", "methods", "percent", "delay", "errno", "attr", "mistake"];
 pub(super) const BLOCK_FIELDS: &[&str] = &["action", "delay", "volumeName"];
 
-/// The operations that some calls come to; without any, all.
+/// Maps file system methods to disk operations. An empty list selects all.
 fn ops(methods: &[&str]) -> DiskOps {
     let has = |names: &[&str]| methods.iter().any(|method| names.contains(&method.to_lowercase().as_str()));
     if methods.is_empty() {
@@ -28,33 +28,32 @@ fn ops(methods: &[&str]) -> DiskOps {
     }
 }
 
-/// Reads a spec.
+/// Translates an `IOChaos` spec.
 pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<Deed, Refused> {
     let whom = selector::read(source, spec);
     if spec.get("volumePath").is_none() {
         source.wrong(spec.at, "`volumePath` is missing: the mount point of the volume, such as /var/lib/kafka");
     }
-    let share = source.value(spec, "percent", "whole percent from 1 to 100", percent).unwrap_or(Share::ALL);
+    let share = source.value(spec, "percent", "a whole percentage from 1 to 100", percent).unwrap_or(Share::ALL);
     let ops = ops(&list(spec.get("methods")));
     let does = match action {
         "latency" => {
-            let delay = source
-                .value(spec, "delay", "a length of time, such as \"100ms\"", seconds)
-                .ok_or("`delay` is missing")?;
+            let delay =
+                source.value(spec, "delay", "a duration such as \"100ms\"", seconds).ok_or("`delay` is missing")?;
             let only = |meant: bool| if meant { delay } else { Span::ZERO };
             let (read, sync) = (only(ops.read), only(ops.sync || ops.write));
             let does = Deed::one(Fault::SlowDisk { host: NO_HOST, read, sync }, whom);
-            if share == Share::ALL { does } else { does.differs(format!("all operations are late, not {share}")) }
+            if share == Share::ALL { does } else { does.differs(format!("all operations are delayed, not {share}")) }
         }
         "fault" => {
-            let number = source
-                .value(spec, "errno", "the number of an error, such as 5 for EIO", |text| text.parse::<u32>().ok());
+            let number =
+                source.value(spec, "errno", "an error number, such as 5 for EIO", |text| text.parse::<u32>().ok());
             let errno = match number {
                 Some(5) => Errno::Io,
                 Some(28 | 122) => Errno::NoSpace,
                 Some(30) => Errno::ReadOnly,
                 Some(other) => {
-                    return Err(format!("of errors the models know 5 (EIO), 28 (ENOSPC) and 30 (EROFS), not {other}"));
+                    return Err(format!("errno {other} is not simulated; expected 5 (EIO), 28 (ENOSPC) or 30 (EROFS)"));
                 }
                 None => return Err("`errno` is missing".to_owned()),
             };
@@ -65,13 +64,15 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
                 sync: ops.sync && possible.sync,
             };
             if ops.words().is_empty() {
-                return Err("none of these calls fails with this error".to_owned());
+                return Err("none of these calls can fail with this error".to_owned());
             }
-            // A share of the writes is not told from all of them.
+            // Failing some of the writes is not distinguished from failing all.
             let does = Deed::one(Fault::FailDisk { host: NO_HOST, dir: None, errno, ops, share: Share::ALL }, whom);
             if share == Share::ALL { does } else { does.differs(format!("all operations fail, not {share}")) }
         }
-        "mistake" | "attrOverride" => return Err("the models' files hold no bytes that could be wrong".to_owned()),
+        "mistake" | "attrOverride" => {
+            return Err("corruption of file contents and attributes is not simulated".to_owned());
+        }
         other => {
             let known = ["latency", "fault", "attrOverride", "mistake"];
             let text = format!("IOChaos has no action `{other}`{}", crate::nearest::hint(other, known));
@@ -82,11 +83,11 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
     Ok(does)
 }
 
-/// A slow volume.
+/// Translates a `BlockChaos` spec to a slow disk.
 pub(super) fn block(source: &mut Source<'_>, spec: &Node) -> Result<Deed, Refused> {
     let whom = selector::read(source, spec);
     let delay = spec.get("delay").ok_or("`delay` is missing")?;
     let latency =
-        source.value(delay, "latency", "a length of time, such as \"100ms\"", seconds).ok_or("`latency` is missing")?;
+        source.value(delay, "latency", "a duration such as \"100ms\"", seconds).ok_or("`latency` is missing")?;
     Ok(Deed::one(Fault::SlowDisk { host: NO_HOST, read: latency, sync: latency }, whom))
 }

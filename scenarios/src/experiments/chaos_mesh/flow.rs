@@ -1,4 +1,4 @@
-//! `Schedule` and `Workflow`: what runs when.
+//! `Schedule` and `Workflow`: the timing of experiments.
 
 use models::time::Span;
 
@@ -9,23 +9,24 @@ use crate::experiments::units::seconds;
 use crate::units::show_span;
 use crate::yaml::node::{Node, Position};
 
-/// How often a repeated experiment is carried out here.
+/// Number of times that a repeating experiment is run.
 const ROUNDS: u64 = 3;
-/// How often at most, where a deadline says for how long.
+/// Maximum number of repetitions if a deadline limits the duration.
 const MAX_ROUNDS: u64 = 100;
-/// Repeated less often than this, it happens once in a run.
+/// A schedule with at least this period runs only once.
 const OFTEN: Span = Span::from_secs(3_600);
-/// Deepest templates in templates.
+/// Maximum nesting depth of templates.
 const MAX_DEPTH: usize = 16;
-/// Most nodes of a workflow that are followed.
+/// Maximum number of workflow nodes to import.
 const MAX_NODES: usize = 1_000;
-/// How long a task of one's own is taken to last.
+/// Assumed duration of a custom task.
 const TASK: Span = Span::from_secs(10);
-/// Why a status check judges nothing.
+/// Reason for skipping a status check.
 pub(super) const NO_HTTP: &str =
-    "it asks by HTTP, which nobody here answers: it is taken to pass; `expect.checks` of the scenario can say the same";
+    "HTTP checks are not simulated, so it is assumed to pass; use `expect.checks` in the scenario instead";
 
-/// The name of a kind within other objects: `networkChaos`, but `ioChaos`, `awsChaos` and `physicalmachineChaos`.
+/// Returns the field name of a kind inside other objects: `networkChaos`, `ioChaos`, `awsChaos`,
+/// `physicalmachineChaos`.
 fn embedded(kind: &str) -> String {
     if let Some(subject) = kind.strip_suffix("Chaos") {
         return format!("{}Chaos", subject.to_lowercase());
@@ -34,13 +35,15 @@ fn embedded(kind: &str) -> String {
     format!("{}{rest}", first.to_lowercase())
 }
 
-/// What to say where the object of a kind is there under a name with other capitals, which Kubernetes drops.
+/// Returns a hint if the kind's field is present with different capitalisation. Kubernetes drops such a field.
 fn misspelt(node: &Node, kind: &str) -> String {
     let found = node.entries().iter().find(|(key, _)| key.name.eq_ignore_ascii_case(kind));
-    found.map_or_else(String::new, |(key, _)| format!("; `{}` is dropped, for its capitals", key.name))
+    found.map_or_else(String::new, |(key, _)| {
+        format!("; `{}` is dropped because field names are case-sensitive", key.name)
+    })
 }
 
-/// From one run to the next; `None` for times of the day.
+/// Returns a schedule's period, or `None` if it runs at fixed times of day.
 fn period(schedule: &str) -> Option<Span> {
     if let Some(every) = schedule.strip_prefix("@every ") {
         return seconds(every);
@@ -58,7 +61,7 @@ fn period(schedule: &str) -> Option<Span> {
     }
 }
 
-/// Reads a schedule, which may stand `within` a workflow. Returns how often it runs.
+/// Imports a schedule, which may be `within` a workflow. Returns the number of runs.
 pub(super) fn schedule(source: &mut Source<'_>, spec: &Node, at: Position, within: Option<When>) -> u64 {
     let kinds: Vec<String> = KINDS.iter().map(|(kind, _)| embedded(kind)).collect();
     let mut known =
@@ -70,7 +73,7 @@ pub(super) fn schedule(source: &mut Source<'_>, spec: &Node, at: Position, withi
     if text.is_empty() || !(text.starts_with('@') || (5..=6).contains(&fields)) {
         source.wrong(
             spec.get("schedule").map_or(at, |node| node.at),
-            format!("`schedule: {text}` is no time; expected five fields as of cron, or `@every 10m`"),
+            format!("`schedule: {text}` is not valid; expected five cron fields, or `@every 10m`"),
         );
     }
     let Some(kind) = spec.text("type").map(str::to_owned) else {
@@ -82,7 +85,7 @@ pub(super) fn schedule(source: &mut Source<'_>, spec: &Node, at: Position, withi
         return 0;
     };
     if kind == "Workflow" && within.is_some() {
-        source.wrong(at, "a schedule within a workflow runs no workflow; expected a `type` such as NetworkChaos");
+        source.wrong(at, "a schedule within a workflow cannot run a workflow; expected a `type` such as NetworkChaos");
         return 0;
     }
     let may_overlap = spec.text("concurrencyPolicy") == Some("Allow");
@@ -92,7 +95,7 @@ pub(super) fn schedule(source: &mut Source<'_>, spec: &Node, at: Position, withi
     })
 }
 
-/// Does something as often as `schedule` says until its limit, or without one so often that it shows. Returns how often.
+/// Calls `run` on `schedule` until the time limit, or [`ROUNDS`] times without one. Returns the number of runs.
 pub(super) fn rounds(
     source: &mut Source<'_>,
     schedule: &str,
@@ -103,7 +106,11 @@ pub(super) fn rounds(
 ) -> u64 {
     let Some(every) = period(schedule).filter(|every| *every > Span::ZERO && *every < OFTEN) else {
         run(source, when);
-        source.step(at, format!("Schedule {schedule}"), Verdict::Differs("once, not at times of the day".to_owned()));
+        source.step(
+            at,
+            format!("Schedule {schedule}"),
+            Verdict::Differs("runs once; times of day are not simulated".to_owned()),
+        );
         return 1;
     };
     let most = if when.limit.is_some() { MAX_ROUNDS } else { ROUNDS };
@@ -123,7 +130,7 @@ pub(super) fn rounds(
         source.give_up(at, format_args!("only the first {MAX_ROUNDS} rounds before the `deadline` are imported"));
     }
     let times = if count == 1 { "once".to_owned() } else { format!("{count} times") };
-    let waits = if waits { ", but not while the one before lasts" } else { "" };
+    let waits = if waits { ", but only after the previous run has ended" } else { "" };
     let how = format!("{times}, every {}{waits}", show_span(every));
     source.step(at, format!("Schedule {schedule}"), Verdict::Differs(how));
     count
@@ -134,7 +141,7 @@ struct Workflow<'a> {
     nodes: usize,
 }
 
-/// Reads a workflow from its entry on.
+/// Imports a workflow, starting at its entry template.
 pub(super) fn workflow(source: &mut Source<'_>, spec: &Node, at: Span) {
     source.only(spec, &["entry", "templates"], "Workflow");
     let mut workflow = Workflow { templates: items(spec.get("templates")), nodes: 0 };
@@ -145,18 +152,18 @@ pub(super) fn workflow(source: &mut Source<'_>, spec: &Node, at: Span) {
 }
 
 impl Workflow<'_> {
-    /// Runs templates side by side; returns when the last one is over.
+    /// Runs templates in parallel and returns the time at which the last one ends.
     fn together(&mut self, source: &mut Source<'_>, names: &[&str], place: Position, when: When, depth: usize) -> Span {
         names.iter().map(|name| self.run(source, name, place, when, depth + 1)).max().unwrap_or(when.at)
     }
 
-    /// Runs a template; returns when it is over.
+    /// Runs a template and returns the time at which it ends.
     fn run(&mut self, source: &mut Source<'_>, name: &str, place: Position, when: When, depth: usize) -> Span {
         let at = when.at;
         self.nodes += 1;
         if depth > MAX_DEPTH || self.nodes > MAX_NODES {
             if self.nodes == MAX_NODES + 1 || depth == MAX_DEPTH + 1 {
-                source.wrong(place, "templates that run one another without an end are not followed");
+                source.wrong(place, "the workflow is recursive or too large; the remaining templates are skipped");
             }
             return at;
         }
@@ -166,9 +173,9 @@ impl Workflow<'_> {
             source.wrong(place, format!("no template is called `{name}`{}", crate::nearest::hint(name, names)));
             return at;
         };
-        let deadline = source.value(template, "deadline", "a length of time, such as 5m", seconds);
+        let deadline = source.value(template, "deadline", "a duration such as 5m", seconds);
         if when.limit.is_some_and(|limit| limit <= at) {
-            let why = "the `deadline` of a template above it is over before its turn";
+            let why = "the `deadline` of an enclosing template expires before it starts";
             source.step(template.at, name, Verdict::Refused(why.to_owned()));
             source.warn(template.at, format!("`{name}` never runs: {why}"));
             return at;
@@ -194,7 +201,7 @@ impl Workflow<'_> {
                 at + deadline.unwrap_or_default()
             }
             "Task" => {
-                let why = format!("its container does not run here: it is taken to succeed within {}", show_span(TASK));
+                let why = format!("its container is not run; it is assumed to succeed within {}", show_span(TASK));
                 source.step(template.at, format!("Task {name}"), Verdict::Refused(why));
                 let branches = branches::taken(source, template);
                 until(self.together(source, &branches, template.at, When { at: at + TASK, ..inner }, depth))

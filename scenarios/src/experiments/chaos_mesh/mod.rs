@@ -1,7 +1,7 @@
-//! Objects of Chaos Mesh.
+//! Imports Chaos Mesh resources.
 //!
-//! [`object`] reads a document, [`flow`] what runs others: schedules and workflows. What each kind of chaos means stands in a file of
-//! its own: [`network`], [`pod`], [`disk`], [`physical`].
+//! [`object`] reads one document, and [`flow`] reads schedules and workflows. The kinds of chaos are translated in
+//! [`network`], [`pod`], [`disk`] and [`physical`].
 
 mod branches;
 mod disk;
@@ -20,39 +20,39 @@ use super::units::seconds;
 use super::{Given, Problem};
 use crate::yaml::node::Node;
 
-/// The group and version of all objects.
+/// API group and version of all resources.
 const API: &str = "chaos-mesh.org/v1alpha1";
 
-/// Whether a text holds such objects.
+/// Whether the text contains Chaos Mesh resources.
 pub(super) fn is_mine(text: &str) -> bool {
-    // An experiment of another tool may speak of such objects further inside.
+    // Another tool's experiment may embed such resources.
     let names = |line: &str| {
         line.trim_start().trim_start_matches('"').starts_with("apiVersion") && line.contains("chaos-mesh.org/")
     };
     text.lines().any(|line| names(line.trim_start_matches(['{', ' ']))) && !text.contains("steady-state-hypothesis")
 }
 
-/// When something runs.
+/// The timing of an experiment.
 #[derive(Clone, Copy, Default)]
 struct When {
     at: Span,
-    /// How long, if something outside decides it: the deadline of a workflow's node.
+    /// Duration imposed from outside, by the deadline of a workflow node.
     length: Option<Span>,
-    /// When it ends at the latest: the deadlines of the nodes above it (`DeadlineReconciler`).
+    /// Latest end time, from the deadlines of the enclosing nodes (`DeadlineReconciler`).
     limit: Option<Span>,
 }
 
 impl When {
-    /// `end`, or the limit if that comes first; `None` is never.
+    /// Returns the earlier of `end` and the limit. `None` means never.
     fn limited(self, end: Option<Span>) -> Option<Span> {
         end.into_iter().chain(self.limit).min()
     }
 }
 
-/// Why nothing comes of it.
+/// The reason why an action is skipped.
 type Refused = String;
 
-/// Reads a file.
+/// Imports a file of Chaos Mesh resources.
 pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
     let text = document::filled(text, given);
     let mut source = Source::new(&text);
@@ -68,7 +68,7 @@ pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
     Ok(Experiment { title, steps, hits, ..Experiment::default() }.tidy())
 }
 
-/// Reads an object.
+/// Imports one resource.
 pub(super) fn object(source: &mut Source<'_>, document: &Node) {
     let version = document.text("apiVersion").unwrap_or_default();
     let Some(kind) = document.get("kind").and_then(Node::scalar) else {
@@ -85,20 +85,20 @@ pub(super) fn object(source: &mut Source<'_>, document: &Node) {
         return source.wrong(document.at, "`spec` is missing");
     };
     if document.get("metadata").and_then(|metadata| metadata.text("name")).is_none() {
-        source.wrong(document.at, "`metadata.name` is missing: kubectl refuses the object");
+        source.wrong(document.at, "`metadata.name` is missing: kubectl rejects the object");
     }
     let at = document.get("kind").map_or(document.at, |kind| kind.at);
     match kind {
         "Schedule" => drop(flow::schedule(source, spec, at, None)),
         "Workflow" => flow::workflow(source, spec, Span::ZERO),
         "StatusCheck" => source.step(at, kind, Verdict::Refused(flow::NO_HTTP.to_owned())),
-        // They say what there is, and do nothing.
+        // These describe infrastructure and inject nothing.
         "PhysicalMachine" | "RemoteCluster" | "PodNetworkChaos" => {
             source.step(at, kind, Verdict::Aside);
         }
         kind => {
             let run = |source: &mut Source<'_>, when| chaos(source, kind, spec, at, when);
-            // Objects of Chaos Mesh 1 say themselves when they run.
+            // In Chaos Mesh 1, each resource has its own schedule.
             match spec.get("scheduler").and_then(|scheduler| scheduler.text("cron")) {
                 Some(cron) => drop(flow::rounds(source, cron, at, When::default(), false, run)),
                 None => run(source, When::default()),
@@ -162,7 +162,7 @@ const KINDS: &[(&str, &[&str])] = &[
     ("KernelChaos", &["failKernRequest", "containerNames"]),
 ];
 
-/// Reads the spec of a chaos.
+/// Imports the spec of one chaos resource.
 fn chaos(source: &mut Source<'_>, kind: &str, spec: &Node, at: crate::yaml::node::Position, when: When) {
     let Some((_, fields)) = KINDS.iter().find(|(name, _)| *name == kind) else {
         let hint = crate::nearest::hint(
@@ -179,7 +179,8 @@ fn chaos(source: &mut Source<'_>, kind: &str, spec: &Node, at: crate::yaml::node
         source.wrong(
             place,
             format!(
-                "`scheduler` is gone since Chaos Mesh 2: put the spec into an object `kind: Schedule` with `schedule: \"{cron}\"`"
+                "`scheduler` was removed in Chaos Mesh 2: put the spec into an object of `kind: Schedule` with \
+                 `schedule: \"{cron}\"`"
             ),
         );
     }
@@ -197,14 +198,14 @@ fn chaos(source: &mut Source<'_>, kind: &str, spec: &Node, at: crate::yaml::node
         "BlockChaos" => disk::block(source, spec),
         "PhysicalMachineChaos" => physical::read(source, spec, &action),
         "AWSChaos" | "GCPChaos" | "AzureChaos" => physical::cloud(spec, &action),
-        "HTTPChaos" => Err("neither Kafka nor ZooKeeper speaks HTTP to its clients".to_owned()),
+        "HTTPChaos" => Err("neither Kafka nor ZooKeeper uses HTTP with its clients".to_owned()),
         "JVMChaos" => {
-            Err("the models run no Java: say what the exception brings about, such as `kill` or `cpu`".to_owned())
+            Err("JVM faults are not simulated; specify their effect instead, such as `kill` or `cpu`".to_owned())
         }
-        _ => Err("failures inside of a kernel are not modelled; `fail-disk` is what comes of most of them".to_owned()),
+        _ => Err("kernel faults are not simulated; `fail-disk` has the effect of most of them".to_owned()),
     };
     let duration = spec.get("duration").and_then(|_| {
-        source.value(spec, "duration", "a length of time, such as \"5m30s\"", |text| {
+        source.value(spec, "duration", "a duration such as \"5m30s\"", |text| {
             if text.bytes().all(|b| b.is_ascii_digit()) { None } else { seconds(text) }
         })
     });
@@ -222,7 +223,7 @@ fn chaos(source: &mut Source<'_>, kind: &str, spec: &Node, at: crate::yaml::node
     let length = deed.length.or(when.length).or(duration);
     for Effect { fault, whom, toward } in deed.effects {
         let until = length.map(|length| when.at + length);
-        // What happens once cannot be taken back.
+        // A deadline cannot cut a one-off action short.
         let until = if deed.length.is_some() { until } else { when.limited(until) };
         source.hits.push(Hit { line: at.line, words: String::new(), at: when.at, until, fault, whom, toward });
     }

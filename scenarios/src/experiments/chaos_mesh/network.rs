@@ -31,7 +31,7 @@ pub(super) const DNS_FIELDS: &[&str] = &["action", "patterns"];
 
 const ACTIONS: &[&str] = &["netem", "delay", "loss", "duplicate", "corrupt", "partition", "bandwidth", "rate"];
 
-/// Reads a spec.
+/// Translates a `NetworkChaos` spec.
 pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<Deed, Refused> {
     if !ACTIONS.contains(&action) {
         let at = spec.get("action").map_or(spec.at, |node| node.at);
@@ -49,13 +49,13 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
     let direction = spec.text("direction").unwrap_or("to");
     if !["to", "from", "both"].contains(&direction) {
         let at = spec.get("direction").map_or(spec.at, |node| node.at);
-        source.wrong(at, format!("there is no `direction: {direction}`; expected to, from or both"));
+        source.wrong(at, format!("`direction: {direction}` is not valid; expected to, from or both"));
     }
     // `NetworkChaosSpec.Validate` returns early for a partition, which can also filter incoming packets.
     if direction != "to" && target.is_none() && action != "partition" {
         source.wrong(
             spec.at,
-            format!("`direction: {direction}` needs a `target`: only its pods can send otherwise than now"),
+            format!("`direction: {direction}` needs a `target`, because only outgoing traffic can be shaped"),
         );
     }
     let mut toward = target.unwrap_or_default();
@@ -102,7 +102,7 @@ fn netem(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<Netem, Re
                     source.warn(
                         node.at,
                         format!(
-                            "a loss of {} with a correlation of {} loses {shown} of the packets in truth",
+                            "a loss of {} with a correlation of {} actually drops {shown} of the packets",
                             value.share, value.correlation
                         ),
                     );
@@ -121,7 +121,7 @@ fn netem(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<Netem, Re
             source.remark(
                 node.at,
                 crate::experiments::Severity::Notice,
-                format!("this is bytes a second: {}", crate::units::show_rate(bits)),
+                format!("this unit is bytes per second: {}", crate::units::show_rate(bits)),
             );
         }
         netem.rate = rate.map(|(bits, _)| bits);
@@ -136,7 +136,7 @@ fn netem(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<Netem, Re
 }
 
 fn latency(source: &mut Source<'_>, node: &Node, name: &str) -> Span {
-    // Nothing needs no unit for Go.
+    // Go accepts zero without a unit.
     let read = |text: &str| if text == "0" { Some(Span::ZERO) } else { parse_span(text) };
     let span = source.value(node, name, "one number with ns, us, ms, s or m, such as 100ms", read);
     let text = node.text(name).unwrap_or_default();
@@ -145,7 +145,8 @@ fn latency(source: &mut Source<'_>, node: &Node, name: &str) -> Span {
         source.wrong(
             at,
             format!(
-                "Chaos Mesh takes `{text}` for nothing, as it compares texts: write it in a smaller unit, such as 500us"
+                "Chaos Mesh treats `{text}` as zero because it compares strings: use a smaller unit, such as \
+                 500us"
             ),
         );
     }
@@ -154,14 +155,14 @@ fn latency(source: &mut Source<'_>, node: &Node, name: &str) -> Span {
 
 fn share(source: &mut Source<'_>, node: &Node, name: &str) -> Share {
     source.text(node, name);
-    source.value(node, name, "percent from \"0\" to \"100\"", percent).unwrap_or_default()
+    source.value(node, name, "a percentage from \"0\" to \"100\"", percent).unwrap_or_default()
 }
 
 fn correlated(source: &mut Source<'_>, node: &Node, name: &str) -> Correlated {
     Correlated { share: share(source, node, name), correlation: share(source, node, "correlation") }
 }
 
-/// Names that are not found, or found at a wrong address.
+/// Translates a `DNSChaos` spec: lookups fail or return a wrong address.
 pub(super) fn dns(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<Deed, Refused> {
     let whom = selector::read(source, spec);
     let answer = match action {
@@ -175,7 +176,7 @@ pub(super) fn dns(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<
     let mut names: Vec<String> =
         list(spec.get("patterns")).into_iter().map(|name| name.trim_matches(['*', '.']).to_owned()).collect();
     if names.iter().any(String::is_empty) {
-        // `*` is every name.
+        // `*` matches every name.
         names.clear();
     }
     let toward = Whom { names, ..Whom::default() };

@@ -1,4 +1,4 @@
-//! Chaos on machines: `PhysicalMachineChaos`, and the machines of clouds.
+//! `PhysicalMachineChaos`, and chaos on cloud instances.
 
 use models::time::Span;
 
@@ -80,7 +80,7 @@ pub(super) const CLOUD_FIELDS: &[&str] = &[
     "lun",
 ];
 
-/// Reads a spec.
+/// Translates a `PhysicalMachineChaos` spec.
 pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<Deed, Refused> {
     let addresses = list(spec.get("address"));
     let whom = if addresses.is_empty() {
@@ -109,21 +109,20 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
     match action {
         "stress-cpu" => {
             let fault = Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
-            Ok(Deed::one(fault, whom).differs("each input takes 1ms longer on a busy machine"))
+            Ok(Deed::one(fault, whom).differs("CPU load is simulated as 1ms of extra processing time per event"))
         }
         "disk-fill" | "kafka-fill" => {
-            Ok(Deed::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, whom).differs("the disk is full from then on"))
+            Ok(Deed::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, whom).differs("the disk is filled completely"))
         }
         "process" => {
             let program = body.text("process").map(str::to_owned);
-            let signal =
-                source.value(body, "signal", "the number of a signal", |text| text.parse::<u8>().ok()).unwrap_or(9);
+            let signal = source.value(body, "signal", "a signal number", |text| text.parse::<u8>().ok()).unwrap_or(9);
             let whom = Whom { program, ..whom };
             let fault = match signal {
                 9 => Fault::Kill { process: NO_PROCESS },
                 19 => Fault::Pause { process: NO_PROCESS },
                 15 => Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(90) },
-                other => return Err(format!("signal {other} makes no server end")),
+                other => return Err(format!("signal {other} does not stop a server")),
             };
             Ok(Deed::one(fault, whom))
         }
@@ -136,7 +135,7 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
         }
         "vm" => Ok(Deed::one(Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Torn }, whom)),
         "stress-mem" => Err(MEMORY.to_owned()),
-        _ => Err(format!("`{action}` does nothing that the models know")),
+        _ => Err(format!("`{action}` is not simulated")),
     }
 }
 
@@ -151,11 +150,11 @@ fn network(source: &mut Source<'_>, body: &Node, kind: &str, whom: Whom) -> Resu
     }
     let route = Route { ports, both_ways: body.text("direction") == Some("both"), ..Route::default() };
     let share = |source: &mut Source<'_>| Correlated {
-        share: source.value(body, "percent", "percent from 0 to 100", percent).unwrap_or_default(),
-        correlation: source.value(body, "correlation", "percent from 0 to 100", percent).unwrap_or_default(),
+        share: source.value(body, "percent", "a percentage from 0 to 100", percent).unwrap_or_default(),
+        correlation: source.value(body, "correlation", "a percentage from 0 to 100", percent).unwrap_or_default(),
     };
     let span = |source: &mut Source<'_>, name: &str| {
-        source.value(body, name, "a length of time, such as 100ms", seconds).unwrap_or_default()
+        source.value(body, name, "a duration such as 100ms", seconds).unwrap_or_default()
     };
     let netem = match kind {
         "partition" if body.text("direction") == Some("from") => {
@@ -166,7 +165,7 @@ fn network(source: &mut Source<'_>, body: &Node, kind: &str, whom: Whom) -> Resu
         "delay" => Netem {
             delay: span(source, "latency"),
             jitter: span(source, "jitter"),
-            correlation: source.value(body, "correlation", "percent from 0 to 100", percent).unwrap_or_default(),
+            correlation: source.value(body, "correlation", "a percentage from 0 to 100", percent).unwrap_or_default(),
             ..Netem::default()
         },
         "loss" => Netem { loss: Loss::Random(share(source)), ..Netem::default() },
@@ -178,7 +177,7 @@ fn network(source: &mut Source<'_>, body: &Node, kind: &str, whom: Whom) -> Resu
             let rate = source.value(body, "rate", "a rate such as 10mbps", tc_rate).ok_or("`rate` is missing")?;
             Netem { rate: Some(rate.0), ..Netem::default() }
         }
-        _ => return Err(format!("`network-{kind}` does nothing that the models know")),
+        _ => return Err(format!("`network-{kind}` is not simulated")),
     };
     if netem == Netem::default() {
         return Err("it does nothing to packets".to_owned());
@@ -186,10 +185,10 @@ fn network(source: &mut Source<'_>, body: &Node, kind: &str, whom: Whom) -> Resu
     Ok(Deed::on(Fault::Impair { route, netem }, whom, toward))
 }
 
-/// Machines and volumes of a cloud.
+/// Translates a fault of a cloud instance or volume.
 pub(super) fn cloud(spec: &Node, action: &str) -> Result<Deed, Refused> {
     let name = ["ec2Instance", "instance", "vmName"].iter().find_map(|field| spec.text(field));
-    let whom = Whom::named(name.ok_or("the machine is missing")?);
+    let whom = Whom::named(name.ok_or("no instance is specified")?);
     match action {
         "ec2-stop" | "node-stop" | "vm-stop" => {
             Ok(Deed::one(Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Keep }, whom))
@@ -197,7 +196,7 @@ pub(super) fn cloud(spec: &Node, action: &str) -> Result<Deed, Refused> {
         "ec2-restart" | "node-reset" | "vm-restart" => {
             let fault = Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Keep };
             let does = Deed::one(fault, whom).lasting(Span::from_secs(60));
-            Ok(does.differs("the machine is back after a minute"))
+            Ok(does.differs("the instance is assumed to restart in 1 min"))
         }
         "detach-volume" | "disk-loss" | "disk-detach" => {
             let (errno, ops) = (crate::fault::Errno::Io, crate::fault::DiskOps::ALL);

@@ -17,7 +17,7 @@ pub(super) const TIME_FIELDS: &[&str] = &["timeOffset", "clockIds"];
 /// Default of `terminationGracePeriodSeconds`.
 const POD_GRACE: Span = Span::from_secs(30);
 
-/// Reads a spec.
+/// Translates a `PodChaos` spec.
 pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<Deed, Refused> {
     let whom = selector::read(source, spec);
     let grace = source.value(spec, "gracePeriod", "whole seconds", |text| text.parse().ok().map(Span::from_secs));
@@ -47,7 +47,7 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
     }
 }
 
-/// Load: of that on memory nothing is modelled.
+/// Translates a `StressChaos` spec. Memory stress is not simulated.
 pub(super) fn stress(source: &mut Source<'_>, spec: &Node) -> Result<Deed, Refused> {
     let whom = selector::read(source, spec);
     let stressors = spec.get("stressors");
@@ -60,23 +60,23 @@ pub(super) fn stress(source: &mut Source<'_>, spec: &Node) -> Result<Deed, Refus
         return Err(MEMORY.to_owned());
     }
     let fault = Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
-    let deed = Deed::one(fault, whom).differs("each input takes 1ms longer on a busy machine");
+    let deed = Deed::one(fault, whom).differs("CPU load is simulated as 1ms of extra processing time per event");
     let has_memory = stressors.is_some_and(|stressors| stressors.get("memory").is_some());
-    Ok(if has_memory { deed.differs("load on memory is left out") } else { deed })
+    Ok(if has_memory { deed.differs("memory stress is not simulated") } else { deed })
 }
 
-/// A clock that is wrong.
+/// Translates a `TimeChaos` spec.
 pub(super) fn time(source: &mut Source<'_>, spec: &Node) -> Result<Deed, Refused> {
     let whom = selector::read(source, spec);
-    let offset = source.value(spec, "timeOffset", "a length of time with its sign, such as \"-10m\"", |text| {
+    let offset = source.value(spec, "timeOffset", "a signed duration such as \"-10m\"", |text| {
         let ns = i64::try_from(seconds(text.trim_start_matches(['-', '+']))?.as_ns()).ok()?;
         Some(if text.starts_with('-') { -ns } else { ns })
     });
     let by_ns = offset.filter(|ns| *ns != 0).ok_or("`timeOffset` is missing")?;
     let clocks = crate::experiments::document::list(spec.get("clockIds"));
     if !clocks.is_empty() && !clocks.contains(&"CLOCK_REALTIME") {
-        return Err("the models let the wall clock jump only; `clock-drift` changes both".to_owned());
+        return Err("only the wall clock can jump; `clock-drift` affects both clocks".to_owned());
     }
     Ok(Deed::one(Fault::ClockJump { host: NO_HOST, by_ns }, whom)
-        .differs("the clock of the whole machine jumps, not that of one container"))
+        .differs("the clock of the whole host jumps, not that of one container"))
 }

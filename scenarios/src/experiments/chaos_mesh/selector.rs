@@ -1,4 +1,4 @@
-//! Whom an object hits.
+//! Selectors: the pods that a resource targets.
 
 use crate::experiments::document::{Source, items, list};
 use crate::experiments::step::{Pick, Whom};
@@ -18,10 +18,10 @@ const FIELDS: &[&str] = &[
     "physicalMachines",
 ];
 
-/// Most combinations of labels that `In` expressions expand to.
+/// Maximum number of label combinations that `In` expressions expand to.
 const MAX_ALTERNATIVES: usize = 1_000;
 
-/// The pods that `selector`, `mode` and `value` of `node` mean.
+/// Returns the pods that `selector`, `mode` and `value` of `node` select.
 pub(super) fn read(source: &mut Source<'_>, node: &Node) -> Whom {
     let pick = pick(source, node);
     let Some(selector) = node.get("selector") else {
@@ -29,7 +29,7 @@ pub(super) fn read(source: &mut Source<'_>, node: &Node) -> Whom {
         return Whom { pick, ..Whom::default() };
     };
     source.only(selector, FIELDS, "`selector`");
-    // What is misspelt is told, and meant all the same.
+    // A misspelt field is reported, and then used as intended.
     let field = |name: &str| {
         let is_meant = |key: &str| !FIELDS.contains(&key) && nearest(key, FIELDS.iter().copied()) == Some(name);
         let misspelt = || selector.entries().iter().find(|(key, _)| is_meant(&key.name)).map(|(_, node)| node);
@@ -71,7 +71,7 @@ pub(super) fn read(source: &mut Source<'_>, node: &Node) -> Whom {
     }
     names.extend(alternatives.iter().filter(|labels| !labels.is_empty()).map(|labels| labels.join(",")));
     if names.is_empty() && FIELDS.iter().all(|name| field(name).is_none()) {
-        source.warn(selector.at, "an empty selector means every pod of the object's namespace");
+        source.warn(selector.at, "an empty selector matches every pod in the object's namespace");
     }
     Whom { names, program: None, pick }
 }
@@ -96,7 +96,7 @@ fn pick(source: &mut Source<'_>, node: &Node) -> Pick {
         "fixed-percent" | "random-max-percent" => Pick::Percent(number(source)),
         other => {
             let hint = crate::nearest::hint(other, modes);
-            source.wrong(mode.at, format!("there is no `mode: {other}`{hint}; expected one of {}", modes.join(", ")));
+            source.wrong(mode.at, format!("`mode: {other}` is not valid{hint}; expected one of {}", modes.join(", ")));
             Pick::All
         }
     }

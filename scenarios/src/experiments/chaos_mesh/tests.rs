@@ -22,7 +22,7 @@ fn schedule(text: &str) -> Vec<String> {
     placed.scenario.faults.iter().map(show).collect()
 }
 
-/// An object with this spec.
+/// Returns a resource with this spec.
 fn object(kind: &str, spec: &str) -> String {
     format!("apiVersion: chaos-mesh.org/v1alpha1\nkind: {kind}\nmetadata: {{name: x}}\nspec:\n{spec}")
 }
@@ -74,7 +74,7 @@ fn every_kind_that_touches_pods_disks_or_time_does_so() {
 }
 
 #[test]
-fn schedules_and_workflows_say_when() {
+fn schedules_and_workflows_set_the_timing() {
     let chaos = "action: pod-kill, mode: all, selector: {pods: {kafka: [kafka-1]}}";
     let text = object("Schedule", &format!("  schedule: \"@every 1m\"\n  type: PodChaos\n  podChaos: {{{chaos}}}\n"));
     assert_eq!(schedule(&text), ["0s..0s kill broker2", "1m..1m kill broker2", "2m..2m kill broker2"]);
@@ -97,7 +97,7 @@ fn schedules_and_workflows_say_when() {
 }
 
 #[test]
-fn wrong_words_are_told_with_the_right_ones() {
+fn invalid_fields_are_reported_with_a_suggestion() {
     let text = "  action: pod-failure\n  mode: one\n  selector:\n    labelSelector: {app: kafka}\n  duration: 5m\n";
     let found = file(&object("PodChaos", text));
     assert!(errors(&found, Severity::Error)[0].1.contains("did you mean `labelSelectors`?"), "{found:?}");
@@ -121,7 +121,7 @@ fn wrong_words_are_told_with_the_right_ones() {
 }
 
 #[test]
-fn templates_get_their_values_and_documents_stand_behind_one_another() {
+fn templates_get_their_values_and_all_documents_are_imported() {
     let one = object(
         "NetworkChaos",
         &format!("{KAFKA}  action: delay\n  delay: {{latency: \"{{{{ .Values.latency }}}}\"}}\n"),
@@ -135,7 +135,7 @@ fn templates_get_their_values_and_documents_stand_behind_one_another() {
 }
 
 #[test]
-fn objects_that_only_say_what_there_is_are_no_mistakes() {
+fn infrastructure_resources_are_not_errors() {
     for kind in ["RemoteCluster", "PhysicalMachine"] {
         let found = file(&object(kind, "  address: https://x:1\n"));
         assert!(found.steps.iter().all(|step| step.remarks.is_empty()), "{found:?}");
@@ -153,7 +153,7 @@ fn a_star_is_every_name() {
     assert_eq!(names(&text.replace("'*'", "'kafka-1.*'")), ["kafka-1"]);
 }
 
-/// A workflow that begins with `top`, and has the templates `short` (20 s) and `long` (5 min) besides.
+/// Returns a workflow with the entry `top` and the templates `short` (20 s) and `long` (5 min).
 fn workflow(top: &str) -> String {
     let cut = |name, deadline| {
         format!("  - {{name: {name}, templateType: NetworkChaos, deadline: {deadline}, networkChaos: {{{CUT}}}}}\n")
@@ -164,7 +164,7 @@ fn workflow(top: &str) -> String {
 
 const CUT: &str = "action: partition, mode: all, selector: {labelSelectors: {app: kafka}}";
 
-/// From when to when each fault lasts.
+/// Returns the start and end time of each fault.
 fn times(text: &str) -> String {
     schedule(text).iter().filter_map(|fault| fault.split(' ').next()).collect::<Vec<_>>().join(" ")
 }

@@ -1,10 +1,10 @@
-//! ChaosBlade: `blade create` on each host, with a timeout as long as the fault.
+//! Exports to ChaosBlade: `blade create` on each host, with the fault's duration as the timeout.
 
 use models::id::HostId;
 use models::time::Span;
 
 use super::addresses::{self, Lookup};
-use super::deeds::{Deed, Does, ports};
+use super::deeds::{Does, ResolvedFault, ports};
 use super::timed::{Call, script};
 use super::{Writer, quoted};
 use crate::deployment::ProcessKind;
@@ -12,11 +12,11 @@ use crate::fault::{Fault, Mode};
 use crate::netem::{Loss, Netem};
 use crate::units::Share;
 
-/// How long systemd waits unless a unit says otherwise.
+/// Default stop timeout of a systemd unit.
 const SYSTEMD_GRACE: Span = Span::from_secs(90);
 
 /// Writes a script.
-pub(super) fn write(writer: &mut Writer<'_>, deeds: &[Deed]) -> String {
+pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String {
     let mut calls = Vec::new();
     for (index, deed) in deeds.iter().enumerate() {
         if writer.is_held(deed, &deeds[..index]) {
@@ -32,7 +32,7 @@ pub(super) fn write(writer: &mut Writer<'_>, deeds: &[Deed]) -> String {
             Does::Process { process, fault } => process_text(writer, deed, *process, fault).into_iter().collect(),
             Does::Host { host, fault } => machine(writer, deed, fault).into_iter().map(|text| (*host, text)).collect(),
             Does::Operator(_) => {
-                writer.missing(deed, "ChaosBlade has nothing like it");
+                writer.missing(deed, "ChaosBlade has no equivalent");
                 Vec::new()
             }
         };
@@ -46,7 +46,12 @@ pub(super) fn write(writer: &mut Writer<'_>, deeds: &[Deed]) -> String {
     script(writer, "faults for hosts with ChaosBlade, which ends each by itself", Lookup::Resolver, deeds, calls)
 }
 
-fn packets(writer: &mut Writer<'_>, deed: &Deed, pairs: &[(HostId, HostId)], fault: &Fault) -> Vec<(HostId, String)> {
+fn packets(
+    writer: &mut Writer<'_>,
+    deed: &ResolvedFault,
+    pairs: &[(HostId, HostId)],
+    fault: &Fault,
+) -> Vec<(HostId, String)> {
     let ports = ports(fault);
     let mut texts = Vec::new();
     let mut peers: std::collections::BTreeMap<HostId, Vec<String>> = std::collections::BTreeMap::new();
@@ -56,19 +61,18 @@ fn packets(writer: &mut Writer<'_>, deed: &Deed, pairs: &[(HostId, HostId)], fau
     let list = |ports: &[models::id::Port]| ports.iter().map(|port| port.0.to_string()).collect::<Vec<_>>().join(",");
     let action = match fault {
         Fault::Cut { mode: Mode::Silent, .. } => {
-            // `network drop` means packets both ways; a loss of everything is the cut of one way.
+            // `network drop` affects both directions. A 100% loss cuts only one.
             "loss --percent 100".to_owned()
         }
         Fault::Impair { netem, .. } => match shaped(netem) {
             Some(action) => action,
             None => {
-                writer
-                    .missing(deed, "ChaosBlade does one thing to packets at a time, in whole milliseconds and percent");
+                writer.missing(deed, "ChaosBlade applies one impairment at a time, in whole milliseconds and percent");
                 return texts;
             }
         },
         _ => {
-            writer.missing(deed, "ChaosBlade drops packets and answers none");
+            writer.missing(deed, "ChaosBlade can only drop packets silently");
             return texts;
         }
     };
@@ -106,7 +110,7 @@ fn shaped(netem: &Netem) -> Option<String> {
 
 fn process_text(
     writer: &mut Writer<'_>,
-    deed: &Deed,
+    deed: &ResolvedFault,
     process: models::id::ProcessId,
     fault: &Fault,
 ) -> Option<(HostId, String)> {
@@ -116,14 +120,14 @@ fn process_text(
         ProcessKind::Broker { .. } | ProcessKind::Controller { .. } => "kafka.Kafka",
         ProcessKind::ZooKeeper { .. } => "QuorumPeerMain",
         _ => {
-            writer.missing(deed, "no program is known by which a client could be found");
+            writer.missing(deed, "the process name of a client is unknown");
             return None;
         }
     };
     let text = match fault {
         Fault::Kill { .. } => {
             if deed.end > deed.at {
-                writer.differs(deed, "the supervisor starts the process again at once");
+                writer.differs(deed, "the supervisor restarts the process immediately");
             }
             format!("process kill --process {program}")
         }
@@ -131,23 +135,23 @@ fn process_text(
         Fault::Stop { grace, .. } => {
             let unit = if program == "kafka.Kafka" { "kafka" } else { "zookeeper" };
             if *grace != SYSTEMD_GRACE {
-                writer.differs(deed, "how long a stop may take stands in the unit (TimeoutStopSec)");
+                writer.differs(deed, "the unit's TimeoutStopSec determines the grace period");
             }
             format!("systemd stop --service {unit}")
         }
         _ => {
-            writer.missing(deed, "ChaosBlade has nothing like it");
+            writer.missing(deed, "ChaosBlade has no equivalent");
             return None;
         }
     };
     Some((process.host, text))
 }
 
-fn machine(writer: &mut Writer<'_>, deed: &Deed, fault: &Fault) -> Option<String> {
+fn machine(writer: &mut Writer<'_>, deed: &ResolvedFault, fault: &Fault) -> Option<String> {
     match fault {
         Fault::FillDisk { leave, .. } => {
             if *leave > 0 {
-                writer.differs(deed, "what is left is in whole megabytes, and none here");
+                writer.differs(deed, "the disk is filled completely, with no space left");
             }
             // Quoted for the remote shell, then escaped for the local double quotes.
             let escape = |text: String, c| text.replace(c, &format!("\\{c}"));
@@ -159,7 +163,7 @@ fn machine(writer: &mut Writer<'_>, deed: &Deed, fault: &Fault) -> Option<String
             Some(format!("time travel --offset {sign}{}s --disableNtp true", by_ns.unsigned_abs() / 1_000_000_000))
         }
         _ => {
-            writer.missing(deed, "ChaosBlade has nothing like it");
+            writer.missing(deed, "ChaosBlade has no equivalent");
             None
         }
     }

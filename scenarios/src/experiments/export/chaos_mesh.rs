@@ -1,21 +1,21 @@
-//! A workflow of Chaos Mesh: all faults side by side, each behind a pause as long as its beginning is away.
+//! Exports a Chaos Mesh workflow. All faults run in parallel, each after a pause until its start time.
 
 use models::id::HostId;
 use models::time::Span;
 
-use super::deeds::{Deed, Does, ports, products};
+use super::deeds::{Does, ResolvedFault, ports, products};
 use super::pods::{Pods, quoted, selector, together};
 use super::{Writer, tc, unit};
 use crate::fault::{Errno, Fault, Mode, Ports};
 use crate::netem::{Correlated, Distribution, Loss, Netem};
 use crate::units::Share;
 
-/// Longest name of an object.
+/// Maximum length of a resource name.
 const MAX_NAME: usize = 50;
 /// Time that Chaos Mesh gets for an action without a duration.
 const MOMENT: Span = Span::from_secs(1);
 
-/// A node of the workflow: its kind, the name of the object in it, and that object's lines.
+/// A workflow node: its kind, the field that holds its spec, and the spec's lines.
 struct Chaos {
     kind: &'static str,
     field: &'static str,
@@ -43,7 +43,7 @@ impl Chaos {
 }
 
 /// Writes the workflow.
-pub(super) fn write(writer: &mut Writer<'_>, deeds: &[Deed]) -> String {
+pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String {
     let mut templates = Vec::new();
     let mut children = Vec::new();
     for (index, deed) in deeds.iter().enumerate() {
@@ -105,17 +105,17 @@ spec:
     )
 }
 
-/// A length of time as Go writes it, which knows no fractions here.
+/// Formats a duration for Go, without fractions.
 fn duration(span: Span) -> String {
     tc::time(span)
 }
 
-/// The pods of hosts, in as many groups as there have to be selectors.
+/// Returns the hosts' pods, in one group per selector.
 fn hosts(writer: &Writer<'_>, hosts: &[HostId]) -> Vec<Vec<Pods>> {
     together(hosts.iter().map(|host| writer.options.pods(writer.scenario.topology.host_name(*host))))
 }
 
-fn chaos(writer: &mut Writer<'_>, deed: &Deed) -> Vec<Chaos> {
+fn chaos(writer: &mut Writer<'_>, deed: &ResolvedFault) -> Vec<Chaos> {
     match &deed.does {
         Does::Packets { pairs, fault } => {
             let Some(action) = network(writer, deed, fault) else { return Vec::new() };
@@ -157,7 +157,7 @@ fn chaos(writer: &mut Writer<'_>, deed: &Deed) -> Vec<Chaos> {
                     vec![Chaos::pod(&pods, &["action: pod-kill", &format!("gracePeriod: {seconds}")]).once()]
                 }
                 _ => {
-                    writer.missing(deed, "Chaos Mesh has nothing like it");
+                    writer.missing(deed, "Chaos Mesh has no equivalent");
                     Vec::new()
                 }
             }
@@ -171,7 +171,7 @@ fn chaos(writer: &mut Writer<'_>, deed: &Deed) -> Vec<Chaos> {
         }
         Does::Host { host, fault } => machine(writer, deed, *host, fault).into_iter().collect(),
         Does::Operator(_) => {
-            writer.missing(deed, "Chaos Mesh has nothing like it");
+            writer.missing(deed, "Chaos Mesh has no equivalent");
             Vec::new()
         }
     }
@@ -179,7 +179,7 @@ fn chaos(writer: &mut Writer<'_>, deed: &Deed) -> Vec<Chaos> {
 
 /// Sends SIGKILL and keeps the pod down. `pod-failure` alone replaces the image, upon which the kubelet sends SIGTERM and
 /// the broker shuts down cleanly. So `container-kill` comes first, and `pod-failure` stops the restarted server.
-fn kill(writer: &mut Writer<'_>, deed: &Deed, pods: &Pods, usual: Option<&str>) -> Vec<Chaos> {
+fn kill(writer: &mut Writer<'_>, deed: &ResolvedFault, pods: &Pods, usual: Option<&str>) -> Vec<Chaos> {
     let kill = match writer.settings.container.as_deref().or(usual) {
         Some(container) => {
             writer.differs(
@@ -198,21 +198,21 @@ fn kill(writer: &mut Writer<'_>, deed: &Deed, pods: &Pods, usual: Option<&str>) 
     vec![kill.once(), Chaos { after: MOMENT, ..Chaos::pod(pods, &["action: pod-failure"]) }]
 }
 
-/// The lines that say what happens to packets.
-fn network(writer: &mut Writer<'_>, deed: &Deed, fault: &Fault) -> Option<Vec<String>> {
+/// Returns the spec lines for a network fault.
+fn network(writer: &mut Writer<'_>, deed: &ResolvedFault, fault: &Fault) -> Option<Vec<String>> {
     if ports(fault) != Ports::default() {
-        writer.missing(deed, "NetworkChaos knows no ports");
+        writer.missing(deed, "NetworkChaos cannot select ports");
         return None;
     }
     match fault {
         Fault::Cut { mode: Mode::Silent, .. } => Some(vec!["action: partition".to_owned()]),
         Fault::Cut { .. } => {
-            writer.missing(deed, "a partition of Chaos Mesh drops packets and answers none");
+            writer.missing(deed, "a Chaos Mesh partition can only drop packets silently");
             None
         }
         Fault::Impair { netem, .. } => shaped(writer, deed, netem),
         _ => {
-            writer.missing(deed, "NetworkChaos has nothing like it");
+            writer.missing(deed, "NetworkChaos has no equivalent");
             None
         }
     }
@@ -222,7 +222,7 @@ fn percent(share: Share) -> String {
     format!("\"{}\"", share.to_string().trim_end_matches('%'))
 }
 
-fn shaped(writer: &mut Writer<'_>, deed: &Deed, netem: &Netem) -> Option<Vec<String>> {
+fn shaped(writer: &mut Writer<'_>, deed: &ResolvedFault, netem: &Netem) -> Option<Vec<String>> {
     let known = Netem {
         delay: netem.delay,
         jitter: netem.jitter,
@@ -236,7 +236,7 @@ fn shaped(writer: &mut Writer<'_>, deed: &Deed, netem: &Netem) -> Option<Vec<Str
         ..Netem::default()
     };
     let Loss::Random(loss) = netem.loss else {
-        writer.missing(deed, "NetworkChaos loses packets one by one, not in bursts");
+        writer.missing(deed, "NetworkChaos does not support burst loss models");
         return None;
     };
     if netem.distribution != Distribution::Uniform || netem.slot.is_some() {
@@ -244,10 +244,10 @@ fn shaped(writer: &mut Writer<'_>, deed: &Deed, netem: &Netem) -> Option<Vec<Str
         return None;
     }
     if netem.duplicate.correlation != Share::NONE {
-        writer.differs(deed, "Chaos Mesh draws each duplicate by itself");
+        writer.differs(deed, "Chaos Mesh duplicates packets without correlation");
     }
     if known != *netem {
-        writer.differs(deed, "the queue's bound, its order and the overhead of packets are left out");
+        writer.differs(deed, "the queue limit, packet ordering and per-packet overhead are not exported");
     }
     writer.note_default_queue(deed, netem.delay);
     let mut lines = vec!["action: netem".to_owned()];
@@ -282,7 +282,7 @@ fn shaped(writer: &mut Writer<'_>, deed: &Deed, netem: &Netem) -> Option<Vec<Str
     Some(lines)
 }
 
-fn machine(writer: &mut Writer<'_>, deed: &Deed, host: HostId, fault: &Fault) -> Option<Chaos> {
+fn machine(writer: &mut Writer<'_>, deed: &ResolvedFault, host: HostId, fault: &Fault) -> Option<Chaos> {
     let mut spec = selector(&[writer.options.pods(writer.scenario.topology.host_name(host))], "");
     let volume = format!("volumePath: {}", quoted(&writer.settings.data_dir));
     // Without `methods`, IOChaos affects every call, including opens and lookups.
@@ -316,7 +316,7 @@ fn machine(writer: &mut Writer<'_>, deed: &Deed, host: HostId, fault: &Fault) ->
             };
             spec.extend(["action: fault".to_owned(), volume, format!("errno: {number}")]);
             if *share != Share::ALL {
-                writer.differs(deed, "a share is in whole percent");
+                writer.differs(deed, "the share is rounded to a whole percentage");
                 spec.push(format!("percent: {}", (share.ppm() / 10_000).max(1)));
             }
             io(writer, spec, [ops.read, ops.write, ops.sync])
@@ -328,7 +328,7 @@ fn machine(writer: &mut Writer<'_>, deed: &Deed, host: HostId, fault: &Fault) ->
             Some(Chaos::new("TimeChaos", "timeChaos", spec))
         }
         _ => {
-            writer.missing(deed, "Chaos Mesh has nothing like it for pods");
+            writer.missing(deed, "Chaos Mesh has no equivalent for pods");
             None
         }
     }

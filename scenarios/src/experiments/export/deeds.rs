@@ -1,4 +1,4 @@
-//! What a schedule does, host by host.
+//! Resolves a schedule to its effects on individual hosts and processes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,52 +13,53 @@ use crate::scenario::Scenario;
 use crate::schedule::{Schedule, Timed};
 use crate::units::show_span;
 
-/// Commands take about so long to reach a host and to work there.
+/// Approximate time for a command to reach a host and take effect.
 const REACH: Span = Span::from_secs(1);
 
-/// One thing that happens.
+/// One effect of a scheduled fault, with its targets resolved.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Deed {
-    /// The position of its fault in the schedule.
+pub struct ResolvedFault {
+    /// Index of the fault in the schedule.
     pub fault: usize,
-    /// Since the beginning.
+    /// Start time, relative to the start of the schedule.
     pub at: Span,
-    /// When it is over.
+    /// End time.
     pub end: Span,
-    /// What.
+    /// The effect and its targets.
     pub does: Does,
 }
 
-/// What happens, to whom.
+/// A fault with its resolved targets.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Does {
-    /// Packets from one host to another one.
+    /// A fault on the packets between hosts.
     Packets {
-        /// Senders and receivers, ascending.
+        /// Senders and receivers, in ascending order.
         pairs: Vec<(HostId, HostId)>,
-        /// What. Its route says only which ports are meant.
+        /// The fault. Only the ports of its route are meaningful.
         fault: Fault,
     },
-    /// A process.
+    /// A fault of a process.
     Process {
-        /// Who.
+        /// The target process.
         process: ProcessId,
-        /// What. Whom it names means nothing.
+        /// The fault. Its own selector is ignored.
         fault: Fault,
     },
-    /// A host.
+    /// A fault of a host.
     Host {
-        /// Which.
+        /// The target host.
         host: HostId,
-        /// What. Whom it names means nothing.
+        /// The fault. Its own selector is ignored.
         fault: Fault,
     },
-    /// An operator does something.
+    /// An operator action.
     Operator(Fault),
 }
 
-/// All deeds of a schedule by their beginning, and which faults hit somebody who is known only when they begin.
-pub fn deeds(scenario: &Scenario, schedule: &Schedule) -> (Vec<Deed>, Vec<Note>) {
+/// Returns the effects of a schedule in order of start time, and notes on faults that cannot be exported exactly, such
+/// as those whose target is only known at run time.
+pub fn deeds(scenario: &Scenario, schedule: &Schedule) -> (Vec<ResolvedFault>, Vec<Note>) {
     let (mut deeds, mut notes) = (Vec::new(), Vec::new());
     for (fault, timed) in schedule.faults.iter().enumerate() {
         let seen = scenario.seen_from(timed.cluster);
@@ -84,10 +85,10 @@ pub(super) fn rollback_time(scenario: &Scenario, schedule: &Schedule, timed: &Ti
     scenario.phases.faults.max(schedule.end()).max(timed.at + REACH)
 }
 
-const ROLE: &str = "who has this role is known on the running cluster only; name a process in the scenario file";
+const ROLE: &str = "the holder of this role is only known on a running cluster; specify a process in the scenario file";
 
-fn of(timed: &Timed, fault: usize, scenario: &Scenario, deployment: &Deployment) -> Result<Vec<Deed>, String> {
-    let deed = |does| Deed { fault, at: timed.at, end: timed.end(), does };
+fn of(timed: &Timed, fault: usize, scenario: &Scenario, deployment: &Deployment) -> Result<Vec<ResolvedFault>, String> {
+    let deed = |does| ResolvedFault { fault, at: timed.at, end: timed.end(), does };
     let host = |selector: HostSelector| selector.fixed(deployment);
     if let Some(process) = timed.fault.process() {
         let process = process.fixed(deployment).ok_or(ROLE)?;
@@ -125,21 +126,21 @@ fn of(timed: &Timed, fault: usize, scenario: &Scenario, deployment: &Deployment)
     Ok(vec![deed(Does::Packets { pairs, fault: plain })])
 }
 
-/// The same again and again, as long as the whole lasts.
-fn rounds(deed: &Deed, length: Span, period: Span) -> Result<Vec<Deed>, String> {
+/// Repeats an effect for `length` every `period`, until its end.
+fn rounds(deed: &ResolvedFault, length: Span, period: Span) -> Result<Vec<ResolvedFault>, String> {
     if length < REACH || period.saturating_sub(length) < REACH {
         return Err("an export needs at least 1 s between two changes of a periodic fault".to_owned());
     }
     let mut rounds = Vec::new();
     let mut at = deed.at;
     while at < deed.end {
-        rounds.push(Deed { at, end: (at + length).min(deed.end), ..deed.clone() });
+        rounds.push(ResolvedFault { at, end: (at + length).min(deed.end), ..deed.clone() });
         at += period;
     }
     Ok(rounds)
 }
 
-/// Pairs of hosts that stand in groups and share none.
+/// Returns the pairs of hosts that are each in a group but have no group in common.
 fn parted(
     groups: &[Vec<Place>],
     scenario: &Scenario,
@@ -162,7 +163,7 @@ fn parted(
     Ok(pairs.filter(|(a, b)| a != b && !together(a, b)).collect())
 }
 
-/// Pairs as few products of senders and receivers, and whether each is meant both ways.
+/// Compresses pairs to a few products of senders and receivers, each with whether it applies in both directions.
 pub(super) fn products(pairs: &[(HostId, HostId)]) -> Vec<(Vec<HostId>, Vec<HostId>, bool)> {
     let mut receivers: BTreeMap<HostId, BTreeSet<HostId>> = BTreeMap::new();
     for (from, to) in pairs {
@@ -186,8 +187,8 @@ pub(super) fn products(pairs: &[(HostId, HostId)]) -> Vec<(Vec<HostId>, Vec<Host
     merged.into_iter().map(|(from, to, both)| (list(from), list(to), both)).collect()
 }
 
-/// Whether the end of one deed would end the other as well.
-pub(super) fn holds(other: &Deed, deed: &Deed) -> bool {
+/// Whether rolling back one effect would also end the other.
+pub(super) fn holds(other: &ResolvedFault, deed: &ResolvedFault) -> bool {
     let kind = |fault: &Fault| std::mem::discriminant(fault);
     match (&other.does, &deed.does) {
         (Does::Process { process: a, .. }, Does::Process { process: b, .. }) => a == b,
@@ -200,7 +201,7 @@ pub(super) fn holds(other: &Deed, deed: &Deed) -> bool {
     }
 }
 
-/// The ports of a fault of packets.
+/// Returns the ports of a network fault.
 pub(super) fn ports(fault: &Fault) -> Ports {
     fault.route().map(|route| route.ports.clone()).unwrap_or_default()
 }

@@ -8,7 +8,7 @@ use models::time::Span;
 use serde::{Deserialize, Serialize};
 
 use super::Writer;
-use super::deeds::{Deed, Does, products};
+use super::deeds::{Does, ResolvedFault, products};
 use crate::experiments::step::{Experiment, Hit, Remark, Severity, Step, Verdict, Whom};
 use crate::experiments::timeline::MAX_HITS;
 use crate::experiments::{Problem, shortened};
@@ -30,7 +30,7 @@ struct Entry {
 }
 
 /// Appends the list and the checksum to a script.
-pub(super) fn append(mut script: String, writer: &Writer<'_>, deeds: &[&Deed]) -> String {
+pub(super) fn append(mut script: String, writer: &Writer<'_>, deeds: &[&ResolvedFault]) -> String {
     let (topology, deployment) = (&writer.scenario.topology, writer.scenario.deployment());
     let names = |hosts: &[HostId]| hosts.iter().map(|host| topology.host_name(*host).to_owned()).collect();
     script.push_str("\n# ---- The faults as data, for `sim import` ----\n");
@@ -95,7 +95,7 @@ pub(in crate::experiments) fn read(lines: &[(usize, &str)]) -> Option<Result<Exp
 fn hit(line: usize, json: &str) -> Result<Hit, String> {
     let Entry { text, at, until, on, toward, fault } =
         serde_json::from_str(json).map_err(|error| format!("this fault cannot be read: {error}"))?;
-    // Placing a hit replaces its victims. A fault that holds other ids could point outside the cluster.
+    // Placing a fault replaces its targets. Any other ids in it could point outside the cluster.
     let has_victim = fault.process().is_some() || fault.host().is_some() || fault.route().is_some();
     if !(has_victim || fault == Fault::DeleteController) || until < at || until > LATEST {
         return Err("no export contains this fault".to_owned());

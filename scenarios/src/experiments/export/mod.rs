@@ -1,7 +1,7 @@
-//! A schedule in the words of other tools, with what undoes it.
+//! Exports a fault schedule, with its rollback, for other chaos tools.
 //!
-//! [`deeds`] says what a schedule does to whom, host by host; each tool writes that in its own words. What a tool cannot say is told, never
-//! left out in silence.
+//! [`deeds`] resolves a schedule to effects on individual hosts, and each tool's writer renders them. Faults that a
+//! tool cannot express are always reported.
 
 mod addresses;
 mod blade;
@@ -23,7 +23,9 @@ use std::fmt;
 
 use models::time::Span;
 
-pub use deeds::{Deed, Does, deeds};
+#[doc(hidden)]
+pub use deeds::ResolvedFault as Deed;
+pub use deeds::{Does, ResolvedFault, deeds};
 pub use pods::{By, Pods};
 pub(super) use toolkit::is_rollback;
 
@@ -34,14 +36,14 @@ use crate::schedule::Schedule;
 
 const DEFAULT_QUEUE: &str = "the tool cannot raise netem's queue limit of 1,000 packets";
 
-/// Who can be written for.
+/// The tool to export for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Target {
-    /// A shell script that runs commands on all hosts by ssh.
+    /// A shell script that runs commands on all hosts over ssh.
     Shell,
-    /// A workflow of Chaos Mesh.
+    /// A Chaos Mesh workflow.
     ChaosMesh,
-    /// An experiment of the Chaos Toolkit.
+    /// A Chaos Toolkit experiment.
     ChaosToolkit,
     /// A shell script of `blade create`.
     ChaosBlade,
@@ -52,7 +54,7 @@ pub enum Target {
 }
 
 impl Target {
-    /// The words for them.
+    /// The command-line name of each target.
     pub const WORDS: &[(&str, Self)] = &[
         ("chaos-mesh", Self::ChaosMesh),
         ("chaos-toolkit", Self::ChaosToolkit),
@@ -63,14 +65,14 @@ impl Target {
     ];
 }
 
-/// How machines are called outside.
+/// Maps the scenario's names to those in the real environment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Options {
-    /// Names of hosts and processes there, by those of the scenario.
+    /// Real names of hosts and processes, by their names in the scenario.
     pub names: BTreeMap<String, String>,
     /// The namespace of the pods.
     pub namespace: String,
-    /// The pods of hosts and processes that are found otherwise than by a name in that namespace.
+    /// Pods of the hosts and processes that are not selected by name in that namespace.
     pub pods: BTreeMap<String, Pods>,
 }
 
@@ -81,8 +83,8 @@ impl Default for Options {
 }
 
 impl Options {
-    /// The same with names for both of a machine and its only server, where either has one: outside they are often the same, as
-    /// a container or a pod is.
+    /// Returns the options with a host and its only server sharing a real name, if just one of them has one. In a
+    /// container or pod they are usually the same thing.
     fn filled(&self, scenario: &Scenario) -> Self {
         let mut names = self.names.clone();
         let deployment = scenario.deployment();
@@ -102,7 +104,7 @@ impl Options {
         self.names.get(name).map_or(name, String::as_str)
     }
 
-    /// The pods that a host or a process is.
+    /// Returns the pods of a host or process.
     fn pods(&self, name: &str) -> Pods {
         let by_name = || Pods { namespace: self.namespace.clone(), by: By::Name(self.name(name).to_owned()) };
         self.pods.get(name).cloned().unwrap_or_else(by_name)
@@ -129,31 +131,31 @@ impl Default for Settings {
     }
 }
 
-/// A schedule in a tool's words.
+/// An exported schedule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Exported {
-    /// The file.
+    /// Contents of the file.
     pub text: String,
-    /// What it does not say, or says otherwise.
+    /// The faults that were skipped or approximated.
     pub notes: Vec<Note>,
 }
 
-/// A fault that is not exported as it is.
+/// A fault that is not exported exactly.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Note {
-    /// Its position in the schedule.
+    /// Index of the fault in the schedule.
     pub fault: usize,
-    /// The fault, for people.
+    /// Human-readable description of the fault.
     pub what: String,
-    /// Why.
+    /// The reason.
     pub why: String,
-    /// It is left out; otherwise it is only done in another way.
+    /// Whether the fault is skipped rather than approximated.
     pub missing: bool,
 }
 
 impl fmt::Display for Note {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let how = if self.missing { "left out" } else { "done with a difference" };
+        let how = if self.missing { "skipped" } else { "approximated" };
         write!(f, "{how}: {} ({})", self.what, self.why)
     }
 }
@@ -182,7 +184,7 @@ pub fn write_with(
         Target::Toxiproxy => toxiproxy::write(&mut writer, &deeds),
         Target::Pumba => pumba::write(&mut writer, &deeds),
     };
-    // How a fault would differ is of no interest once it is left out.
+    // Notes on approximations are irrelevant for a skipped fault.
     let missing: Vec<usize> = writer.notes.iter().filter(|note| note.missing).map(|note| note.fault).collect();
     writer.notes.retain(|note| note.missing || !missing.contains(&note.fault));
     writer.notes.sort_by_key(|note| note.fault);
@@ -190,7 +192,7 @@ pub fn write_with(
     Exported { text, notes: writer.notes }
 }
 
-/// What all writers need.
+/// State shared by all writers.
 struct Writer<'a> {
     scenario: &'a Scenario,
     schedule: &'a Schedule,
@@ -200,7 +202,7 @@ struct Writer<'a> {
 }
 
 impl Writer<'_> {
-    fn note(&mut self, deed: &Deed, why: impl Into<String>, missing: bool) {
+    fn note(&mut self, deed: &ResolvedFault, why: impl Into<String>, missing: bool) {
         let what = self.schedule.faults.get(deed.fault).map(|timed| timed.text(self.scenario)).unwrap_or_default();
         let note = Note { fault: deed.fault, what, why: why.into(), missing };
         if !self.notes.contains(&note) {
@@ -208,18 +210,18 @@ impl Writer<'_> {
         }
     }
 
-    /// The fault cannot be said.
-    fn missing(&mut self, deed: &Deed, why: impl Into<String>) {
+    /// Notes that the fault is skipped.
+    fn missing(&mut self, deed: &ResolvedFault, why: impl Into<String>) {
         self.note(deed, why, true);
     }
 
-    /// The fault is said, and is something else there.
-    fn differs(&mut self, deed: &Deed, why: impl Into<String>) {
+    /// Notes that the fault is approximated.
+    fn differs(&mut self, deed: &ResolvedFault, why: impl Into<String>) {
         self.note(deed, why, false);
     }
 
     /// Notes that a tool leaves netem's queue at its default length, so that a delay also drops packets under load.
-    fn note_default_queue(&mut self, deed: &Deed, delay: Span) {
+    fn note_default_queue(&mut self, deed: &ResolvedFault, delay: Span) {
         if let Some(rate) = (1_000 * Span::from_secs(1).as_ns()).checked_div(delay.as_ns()) {
             self.differs(
                 deed,
@@ -228,36 +230,37 @@ impl Writer<'_> {
         }
     }
 
-    fn is_missing(&self, deed: &Deed) -> bool {
+    fn is_missing(&self, deed: &ResolvedFault) -> bool {
         self.notes.iter().any(|note| note.missing && note.fault == deed.fault)
     }
 
-    /// Whether an earlier fault still has whom this one hits, so that the end of either would end both; then it is left out.
-    fn is_held(&mut self, deed: &Deed, before: &[Deed]) -> bool {
-        let is_held = before.iter().any(|other| other.end >= deed.at && deeds::holds(other, deed));
-        if is_held {
-            self.missing(deed, "another fault has the same one then, and its end would end both");
+    /// Skips a fault if an earlier one is still active on the same target, since rolling back either would end both.
+    /// Returns whether it is skipped.
+    fn is_held(&mut self, deed: &ResolvedFault, before: &[ResolvedFault]) -> bool {
+        let overlaps = before.iter().any(|other| other.end >= deed.at && deeds::holds(other, deed));
+        if overlaps {
+            self.missing(deed, "another fault is active on the same target, and rolling back either would end both");
         }
-        is_held
+        overlaps
     }
 
     fn host(&self, host: models::id::HostId) -> String {
         self.options.name(self.scenario.topology.host_name(host)).to_owned()
     }
 
-    /// A comment for people: the fault on one line.
-    fn comment(&self, deed: &Deed) -> String {
+    /// Returns a one-line description of the fault, for comments.
+    fn comment(&self, deed: &ResolvedFault) -> String {
         let text = self.schedule.faults.get(deed.fault).map(|timed| timed.text(self.scenario)).unwrap_or_default();
         comment(&text).split_whitespace().collect::<Vec<_>>().join(" ")
     }
 
-    /// The scenario's name and what a reader has to know first.
+    /// Returns the scenario's name on one line.
     fn title(&self) -> String {
         comment(&self.scenario.name).split_whitespace().collect::<Vec<_>>().join(" ")
     }
 }
 
-/// A length of time in seconds, as `sleep` takes it.
+/// Formats a duration in seconds for `sleep`.
 fn seconds(span: Span) -> String {
     let (whole, part) = (span.as_ns() / 1_000_000_000, span.as_ns() % 1_000_000_000);
     if part == 0 { whole.to_string() } else { format!("{whole}.{part:09}").trim_end_matches('0').to_owned() }

@@ -1,4 +1,4 @@
-//! Pods of Kubernetes, and the selectors of Chaos Mesh that find them.
+//! Kubernetes pods and the Chaos Mesh selectors for them.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -8,26 +8,26 @@ use std::fmt;
 pub struct Pods {
     /// The namespace.
     pub namespace: String,
-    /// Which of it.
+    /// The selection within the namespace.
     pub by: By,
 }
 
-/// How pods are found.
+/// A way to select pods.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum By {
-    /// One, by its name.
+    /// One pod, by name.
     Name(String),
-    /// All that have a label.
+    /// All pods with a label.
     Label {
-        /// Its key.
+        /// Label key.
         key: String,
-        /// Its value.
+        /// Label value.
         value: String,
     },
 }
 
 impl Pods {
-    /// Reads `kafka/kafka-0`, a pod in a namespace, or `kafka/app=producer`, all of its pods with a label.
+    /// Parses `kafka/kafka-0` (a pod in a namespace) or `kafka/app=producer` (its pods with a label).
     pub fn parse(text: &str) -> Option<Self> {
         let (namespace, which) = text.split_once('/')?;
         let by = match which.split_once('=') {
@@ -51,7 +51,7 @@ impl fmt::Display for Pods {
     }
 }
 
-/// Whether Kubernetes takes it as the name of an object.
+/// Whether the text is a valid Kubernetes object name.
 fn is_name(text: &str, longest: usize, others: &str) -> bool {
     let is_plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit();
     text.len() <= longest
@@ -60,7 +60,7 @@ fn is_name(text: &str, longest: usize, others: &str) -> bool {
         && text.chars().all(|c| is_plain(c) || others.contains(c))
 }
 
-/// Whether Kubernetes takes it as the name or the value of a label.
+/// Whether the text is a valid Kubernetes label name or value.
 fn is_word(text: &str) -> bool {
     let is_plain = |c: char| c.is_ascii_alphanumeric();
     text.len() <= 63
@@ -69,7 +69,8 @@ fn is_word(text: &str) -> bool {
         && text.chars().all(|c| is_plain(c) || "._-".contains(c))
 }
 
-/// Those together that one selector finds. All parts of a selector have to hold at once, so that it finds pods by their names or by one label.
+/// Groups pods so that one selector matches each group. A selector's conditions must all hold, so it can match either
+/// by names or by one label key.
 pub(super) fn together(pods: impl IntoIterator<Item = Pods>) -> Vec<Vec<Pods>> {
     let mut groups: BTreeMap<Option<(String, String)>, Vec<Pods>> = BTreeMap::new();
     for pods in pods {
@@ -85,7 +86,7 @@ pub(super) fn together(pods: impl IntoIterator<Item = Pods>) -> Vec<Vec<Pods>> {
     groups.into_values().collect()
 }
 
-/// The lines of a selector of pods that are [`together`].
+/// Returns the selector lines for one group from [`together`].
 pub(super) fn selector(pods: &[Pods], indent: &str) -> Vec<String> {
     let mut lines = vec![format!("{indent}mode: all"), format!("{indent}selector:")];
     let mut names: BTreeMap<&str, Vec<String>> = BTreeMap::new();

@@ -1,10 +1,10 @@
-//! Pumba: the tool with all of netem's ways to lose packets.
+//! Exports to Pumba, which supports all of netem's loss models.
 
 use models::id::HostId;
 use models::time::Span;
 
 use super::addresses::{self, Lookup};
-use super::deeds::{Deed, Does, ports, products};
+use super::deeds::{Does, ResolvedFault, ports, products};
 use super::timed::{Call, script};
 use super::{Writer, quoted, tc};
 use crate::fault::{Fault, Mode, Ports};
@@ -12,7 +12,7 @@ use crate::netem::{Distribution, Loss, Netem};
 use crate::units::Share;
 
 /// Writes a script.
-pub(super) fn write(writer: &mut Writer<'_>, deeds: &[Deed]) -> String {
+pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String {
     let mut calls = Vec::new();
     for (index, deed) in deeds.iter().enumerate() {
         if writer.is_held(deed, &deeds[..index]) {
@@ -40,10 +40,7 @@ pub(super) fn write(writer: &mut Writer<'_>, deeds: &[Deed]) -> String {
                 let start = format!("docker start {name}");
                 match fault {
                     Fault::Kill { .. } if deed.end == deed.at => {
-                        writer.differs(
-                            deed,
-                            "Docker does not start a container again that somebody killed: the script does",
-                        );
+                        writer.differs(deed, "Docker does not restart a killed container, so the script restarts it");
                         call(deed.at, format!("pumba kill {name}"), begins);
                         call(deed.at, start, begins);
                     }
@@ -53,24 +50,24 @@ pub(super) fn write(writer: &mut Writer<'_>, deeds: &[Deed]) -> String {
                     }
                     Fault::Stop { grace, .. } => {
                         if !grace.as_ns().is_multiple_of(1_000_000_000) {
-                            writer.differs(deed, "the grace is in whole seconds");
+                            writer.differs(deed, "the grace period is rounded down to whole seconds");
                         }
                         let grace = grace.as_ns() / 1_000_000_000;
                         call(deed.at, format!("pumba stop --time {grace} {name}"), begins);
                         call(deed.end, start, None);
                     }
                     Fault::Restart { grace, delay, .. } if *delay == Span::ZERO => {
-                        writer.differs(deed, "the grace is in whole seconds");
+                        writer.differs(deed, "the grace period is rounded down to whole seconds");
                         call(deed.at, format!("docker restart -t {} {name}", grace.as_ns() / 1_000_000_000), begins);
                     }
                     Fault::Pause { .. } => {
                         call(deed.at, in_background(&format!("pumba pause --duration {length} {name}")), begins);
                     }
-                    _ => writer.missing(deed, "pumba has nothing like it"),
+                    _ => writer.missing(deed, "pumba has no equivalent"),
                 }
             }
             Does::Host { .. } | Does::Operator(_) => {
-                writer.missing(deed, "pumba knows containers and their packets only");
+                writer.missing(deed, "pumba supports only container and network faults");
             }
         }
     }
@@ -85,29 +82,29 @@ fn in_background(command: &str) -> String {
 }
 
 /// Whether an earlier network fault is still active on a sender of `deed`.
-fn shares_a_sender(earlier: &Deed, deed: &Deed) -> bool {
+fn shares_a_sender(earlier: &ResolvedFault, deed: &ResolvedFault) -> bool {
     let (Does::Packets { pairs: others, .. }, Does::Packets { pairs, .. }) = (&earlier.does, &deed.does) else {
         return false;
     };
     earlier.end > deed.at && others.iter().any(|(other, _)| pairs.iter().any(|(sender, _)| sender == other))
 }
 
-fn packets(writer: &mut Writer<'_>, deed: &Deed, pairs: &[(HostId, HostId)], fault: &Fault) -> Vec<String> {
+fn packets(writer: &mut Writer<'_>, deed: &ResolvedFault, pairs: &[(HostId, HostId)], fault: &Fault) -> Vec<String> {
     let netem = match fault {
         Fault::Cut { mode: Mode::Silent, .. } => Netem::loss(Share::ALL),
         Fault::Impair { netem, .. } => netem.clone(),
         _ => {
-            writer.missing(deed, "pumba shapes packets and answers none");
+            writer.missing(deed, "pumba can only delay or drop packets silently");
             return Vec::new();
         }
     };
     if ports(fault) != Ports::default() {
-        writer.missing(deed, "which ports are meant differs between pumba's releases");
+        writer.missing(deed, "port selection differs between pumba versions");
         return Vec::new();
     }
     let shapes = shapes(&netem);
     let [shape] = &shapes[..] else {
-        writer.missing(deed, "pumba does one thing to packets at a time");
+        writer.missing(deed, "pumba applies one impairment at a time");
         return Vec::new();
     };
     writer.note_default_queue(deed, netem.delay);
@@ -123,7 +120,7 @@ fn packets(writer: &mut Writer<'_>, deed: &Deed, pairs: &[(HostId, HostId)], fau
     texts
 }
 
-/// What has to be said in one command each.
+/// Returns the `pumba netem` subcommands that the impairment needs. An unsupported one yields more than one entry.
 fn shapes(netem: &Netem) -> Vec<String> {
     let number = |share: Share| share.to_string().trim_end_matches('%').to_owned();
     let mut shapes = Vec::new();
@@ -134,7 +131,7 @@ fn shapes(netem: &Netem) -> Vec<String> {
             Distribution::Uniform => String::new(),
             other => format!(" --distribution {}", other.word()),
         };
-        // Without `--jitter` and `--correlation` pumba has its own.
+        // Pumba has its own defaults for `--jitter` and `--correlation`.
         let (jitter, correlation) = (ms(netem.jitter), number(netem.correlation));
         if exact && !netem.keep_order {
             shapes.push(format!(

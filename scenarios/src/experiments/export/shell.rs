@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use super::addresses::{self, Lookup};
-use super::deeds::Deed;
+use super::deeds::ResolvedFault;
 use super::steps::{Part, parts};
 use super::{Writer, manifest, quoted};
 use crate::bridge::plan::address_variable;
@@ -13,14 +13,14 @@ use crate::bridge::script::{LIBRARY, comment, definitions};
 const DRIVER: &str = include_str!("driver.sh");
 
 /// Writes the script.
-pub(super) fn write(writer: &mut Writer<'_>, deeds: &[Deed]) -> String {
+pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String {
     let parts = parts(writer, deeds);
     script(writer, deeds, &parts)
 }
 
 /// Renders the script for compiled parts.
-pub(super) fn script(writer: &Writer<'_>, deeds: &[Deed], parts: &[Part]) -> String {
-    let exported: Vec<&Deed> = deeds.iter().filter(|deed| !writer.is_missing(deed)).collect();
+pub(super) fn script(writer: &Writer<'_>, deeds: &[ResolvedFault], parts: &[Part]) -> String {
+    let exported: Vec<&ResolvedFault> = deeds.iter().filter(|deed| !writer.is_missing(deed)).collect();
     let mut out = String::new();
     // Writing to a string cannot fail.
     let _ = head(&mut out, writer, &exported, parts).and_then(|()| body(&mut out, writer, parts));
@@ -33,7 +33,7 @@ pub(super) fn directory(part: &Part) -> String {
     part.host.name.chars().enumerate().map(|(index, c)| if is_plain((index, c)) { c } else { '_' }).collect()
 }
 
-fn head(out: &mut String, writer: &Writer<'_>, deeds: &[&Deed], parts: &[Part]) -> std::fmt::Result {
+fn head(out: &mut String, writer: &Writer<'_>, deeds: &[&ResolvedFault], parts: &[Part]) -> std::fmt::Result {
     writeln!(
         out,
         "#!/bin/sh\n# {}: faults for hosts that ssh reaches as root. Read it before you run it.\n#",

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use models::id::{FaultId, HostId};
 use models::time::Span;
 
-use super::deeds::{Deed, Does, ports};
+use super::deeds::{Does, ResolvedFault, ports};
 use super::{Writer, unit};
 use crate::bridge::inventory::{Inside, Inventory, RealHost, Service, Way};
 use crate::bridge::plan::{self, Purpose};
@@ -47,12 +47,12 @@ struct Step {
     work: Work,
 }
 
-/// Compiles the faults, and notes those that are left out or approximated.
-pub(super) fn parts(writer: &mut Writer<'_>, deeds: &[Deed]) -> Vec<Part> {
+/// Compiles the faults, and notes those that are skipped or approximated.
+pub(super) fn parts(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> Vec<Part> {
     let inventory = inventory(writer);
     let mut steps: BTreeMap<HostId, Vec<Step>> = BTreeMap::new();
-    // A periodic fault has many deeds, and is compiled once. Its id here is its position in the schedule.
-    let mut planned: BTreeMap<usize, (&Deed, Timed)> = BTreeMap::new();
+    // A periodic fault has many effects but is compiled once. Its id here is its index in the schedule.
+    let mut planned: BTreeMap<usize, (&ResolvedFault, Timed)> = BTreeMap::new();
     for (index, deed) in deeds.iter().enumerate() {
         match &deed.does {
             Does::Host { fault: Fault::HostCrash { .. } | Fault::StallDisk { .. }, .. }
@@ -82,7 +82,7 @@ pub(super) fn parts(writer: &mut Writer<'_>, deeds: &[Deed]) -> Vec<Part> {
     steps.into_iter().flat_map(|(id, steps)| split(id, &inventory.hosts[usize::from(id.0)], steps)).collect()
 }
 
-/// Every host as a machine whose servers are systemd units with their usual names.
+/// Returns an inventory in which every server is a systemd unit with its usual name.
 fn inventory(writer: &Writer<'_>) -> Inventory {
     let (topology, deployment) = (&writer.scenario.topology, writer.scenario.deployment());
     let host = |id: HostId| RealHost {
@@ -101,7 +101,12 @@ fn inventory(writer: &Writer<'_>) -> Inventory {
 }
 
 /// Returns the host and the work for a fault that the bridge refuses.
-fn own_work(writer: &mut Writer<'_>, deed: &Deed, before: &[Deed], all: &[Deed]) -> Option<(HostId, Work)> {
+fn own_work(
+    writer: &mut Writer<'_>,
+    deed: &ResolvedFault,
+    before: &[ResolvedFault],
+    all: &[ResolvedFault],
+) -> Option<(HostId, Work)> {
     if writer.is_held(deed, before) {
         return None;
     }
@@ -120,7 +125,7 @@ fn own_work(writer: &mut Writer<'_>, deed: &Deed, before: &[Deed], all: &[Deed])
             Some((*host, Work::Reboot { sync: false }))
         }
         Does::Host { host, .. } => {
-            let fills = |other: &Deed| {
+            let fills = |other: &ResolvedFault| {
                 matches!(&other.does, Does::Host { host: same, fault: Fault::FillDisk { .. } } if same == host)
                     && other.at <= deed.end
                     && deed.at <= other.end
@@ -146,8 +151,8 @@ fn own_work(writer: &mut Writer<'_>, deed: &Deed, before: &[Deed], all: &[Deed])
     }
 }
 
-/// Returns a deed's fault in the form that the bridge's compiler accepts.
-fn for_bridge(writer: &mut Writer<'_>, deed: &Deed) -> Option<Timed> {
+/// Returns an effect's fault in the form that the bridge's compiler accepts.
+fn for_bridge(writer: &mut Writer<'_>, deed: &ResolvedFault) -> Option<Timed> {
     let mut timed = writer.schedule.faults[deed.fault].clone();
     timed.id = FaultId(deed.fault as u32);
     if timed.is_permanent() {

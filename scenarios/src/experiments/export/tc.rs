@@ -1,8 +1,8 @@
-//! Values as tc and Go write them.
+//! Value formats of tc and Go.
 
 use models::time::Span;
 
-/// A length of time, in the largest unit of tc that needs no decimals.
+/// Formats a duration in the largest tc unit that needs no decimals.
 pub(super) fn time(span: Span) -> String {
     let ns = span.as_ns();
     let units = [("s", 1_000_000_000), ("ms", 1_000_000), ("us", 1_000), ("ns", 1)];

@@ -1,22 +1,28 @@
-//! A shell script that only waits and calls one tool, which knows itself when it has to stop.
+//! A shell script that sleeps and calls one tool, which ends its own faults.
 
 use std::collections::BTreeSet;
 
 use models::time::Span;
 
 use super::addresses::{self, Lookup};
-use super::deeds::Deed;
+use super::deeds::ResolvedFault;
 use super::{Writer, seconds};
 
-/// A call of the tool that begins at a time; `None` ends what an earlier one began.
+/// A timed call of the tool. `begins` is the index of the effect that it starts, or `None` if it ends one.
 pub(super) struct Call {
     pub at: Span,
     pub text: String,
     pub begins: Option<usize>,
 }
 
-/// Puts the calls in order, with the pauses between them. An interrupted script makes all calls that end a fault.
-pub(super) fn script(writer: &Writer<'_>, head: &str, lookup: Lookup, deeds: &[Deed], mut calls: Vec<Call>) -> String {
+/// Renders the calls in order, with sleeps between them. If interrupted, the script runs all calls that end a fault.
+pub(super) fn script(
+    writer: &Writer<'_>,
+    head: &str,
+    lookup: Lookup,
+    deeds: &[ResolvedFault],
+    mut calls: Vec<Call>,
+) -> String {
     calls.sort_by_key(|call| (call.at, call.begins.is_some(), call.begins));
     let mut script = format!("#!/bin/sh\n# {}: {head}\nset -u\n", writer.title());
     let commands: String = calls.iter().map(|call| call.text.as_str()).collect();

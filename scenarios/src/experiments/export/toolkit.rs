@@ -3,7 +3,7 @@
 use models::id::HostId;
 use serde_json::{Value, json};
 
-use super::deeds::Deed;
+use super::deeds::ResolvedFault;
 use super::steps::parts;
 use super::{Writer, shell};
 
@@ -21,7 +21,7 @@ pub(in crate::experiments) fn is_rollback(command: &str) -> bool {
 }
 
 /// Writes the file.
-pub(super) fn write(writer: &mut Writer<'_>, deeds: &[Deed]) -> String {
+pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String {
     let parts = parts(writer, deeds);
     let script = shell::script(writer, deeds, &parts);
     let mut arguments =

@@ -1,27 +1,27 @@
-//! Toxiproxy: toxics on a proxy in front of each server.
+//! Exports to Toxiproxy: toxics on a proxy in front of each server.
 
 use models::time::Span;
 
 use super::addresses::Lookup;
-use super::deeds::{Deed, Does, ports, products};
+use super::deeds::{Does, ResolvedFault, ports, products};
 use super::timed::{Call, script};
 use super::{Writer, quoted};
 use crate::fault::{Fault, Mode, Ports};
 use crate::netem::Netem;
 
 /// Writes a script.
-pub(super) fn write(writer: &mut Writer<'_>, deeds: &[Deed]) -> String {
+pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String {
     let mut calls = Vec::new();
     for (index, deed) in deeds.iter().enumerate() {
         let Does::Packets { pairs, fault } = &deed.does else {
-            writer.missing(deed, "toxiproxy knows connections only");
+            writer.missing(deed, "toxiproxy supports only connection faults");
             continue;
         };
         let Some(toxic) = toxic(writer, deed, fault) else { continue };
         let deployment = writer.scenario.deployment();
         let all = writer.scenario.topology.hosts.len();
         for (from, to, both) in products(pairs) {
-            // A proxy does not know who connects: all clients of the servers on the smaller side are hit.
+            // A proxy cannot distinguish its clients, so all clients of the servers on the smaller side are affected.
             let (servers, clients, upstream) =
                 if from.len() <= to.len() { (&from, &to, false) } else { (&to, &from, true) };
             let Ports { src, dst } = ports(fault);
@@ -29,8 +29,7 @@ pub(super) fn write(writer: &mut Writer<'_>, deeds: &[Deed]) -> String {
             let is_all_that_connects =
                 servers.len() == 1 && clients.len() + 1 == all && near.len() == 1 && far.is_empty();
             if both || !is_all_that_connects {
-                let text =
-                    "a proxy hits everybody who connects to a server, and nothing that the server connects to itself";
+                let text = "a proxy affects all connections to a server, and none that the server opens itself";
                 writer.differs(deed, text);
             }
             for process in deployment.processes.iter().filter(|process| servers.contains(&process.host)) {
@@ -58,13 +57,13 @@ pub(super) fn write(writer: &mut Writer<'_>, deeds: &[Deed]) -> String {
     script(writer, head, Lookup::Resolver, deeds, calls)
 }
 
-fn toxic(writer: &mut Writer<'_>, deed: &Deed, fault: &Fault) -> Option<String> {
+fn toxic(writer: &mut Writer<'_>, deed: &ResolvedFault, fault: &Fault) -> Option<String> {
     if ports(fault) != Ports::default() {
-        writer.differs(deed, "a proxy stands for one port");
+        writer.differs(deed, "a proxy covers only one port");
     }
     match fault {
         Fault::Cut { mode: Mode::Silent, .. } => {
-            writer.differs(deed, "the proxy throws data away that TCP would send again");
+            writer.differs(deed, "the proxy discards data that TCP would retransmit");
             Some("-t timeout -a timeout=0".to_owned())
         }
         Fault::Cut { mode: Mode::Reset, .. } | Fault::ResetConnections(_) => {
@@ -80,11 +79,11 @@ fn toxic(writer: &mut Writer<'_>, deed: &Deed, fault: &Fault) -> Option<String> 
             if *netem == (Netem { rate: netem.rate, ..Netem::default() }) {
                 return Some(format!("-t bandwidth -a rate={}", (netem.rate? / 8_000).max(1)));
             }
-            writer.missing(deed, "TCP hides from a proxy what happens to single packets");
+            writer.missing(deed, "a TCP proxy cannot affect individual packets");
             None
         }
         _ => {
-            writer.missing(deed, "toxiproxy has nothing like it");
+            writer.missing(deed, "toxiproxy has no equivalent");
             None
         }
     }

@@ -1,14 +1,14 @@
-//! Journals of runs: the experiment as it was, and what the exit status of the toolkit does not say.
+//! Chaos Toolkit journals: the experiment they contain, and the failures that the toolkit's exit status hides.
 
 use crate::experiments::document::{Source, items};
 use crate::yaml::node::Node;
 
-/// The experiment that a journal repeats; `None` for a document that is none.
+/// Returns the experiment in a journal, or `None` if the document is not a journal.
 pub(super) fn experiment(document: &Node) -> Option<&Node> {
     document.get("experiment").filter(|_| document.get("chaoslib-version").is_some())
 }
 
-/// Says what went wrong in a run.
+/// Reports the failures recorded in a journal.
 pub(super) fn tell(source: &mut Source<'_>, journal: &Node) {
     let states = journal.get("steady_states");
     let state = |name: &str| states.and_then(|states| states.get(name));
@@ -16,21 +16,23 @@ pub(super) fn tell(source: &mut Source<'_>, journal: &Node) {
     for (states, text) in [
         (
             state("before").map(std::slice::from_ref).unwrap_or_default(),
-            "the state was not steady before the method, which therefore did not run: the toolkit ends with 0 all the same",
+            "the steady state was not met before the method, so the method did not run: the toolkit still exits \
+             with 0",
         ),
         (
             items(state("during")),
-            "the state was not steady while the method went on: the toolkit ends with 0 all the same if it is again afterwards",
+            "the steady state was not met during the method: the toolkit still exits with 0 if it is met \
+             afterwards",
         ),
         (
             state("after").map(std::slice::from_ref).unwrap_or_default(),
-            "the state was not steady after the method: the run found something",
+            "the steady state was not met after the method: the run found a deviation",
         ),
     ] {
         states.iter().filter(|state| is_missed(state)).for_each(|state| source.warn(state.at, text));
     }
     for run in items(journal.get("run")).iter().filter(|run| run.text("status") == Some("failed")) {
         let name = run.get("activity").and_then(|activity| activity.text("name")).unwrap_or_default();
-        source.warn(run.at, format!("`{name}` failed: the toolkit goes on, and ends with 0 all the same"));
+        source.warn(run.at, format!("`{name}` failed: the toolkit continues and still exits with 0"));
     }
 }

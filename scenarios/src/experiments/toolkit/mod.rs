@@ -1,7 +1,7 @@
-//! Experiments of the Chaos Toolkit, in JSON or YAML.
+//! Imports Chaos Toolkit experiments in JSON or YAML.
 //!
-//! Activities run one after the other. Those that run a program are read as a line of a shell script is; [`python`] knows the functions
-//! of the toolkit's own packages; [`tolerance`] says which checks can fail at all.
+//! Activities run in sequence. Those that run a program are read like a line of a shell script. [`python`] translates
+//! the functions of the toolkit's extension packages, and [`tolerance`] finds checks that cannot pass or cannot fail.
 
 mod journal;
 mod object;
@@ -40,9 +40,9 @@ const FIELDS: &[&str] = &[
     "contributions",
     "dry",
 ];
-/// Why a probe is not judged, and what would be.
-const UNANSWERED: &str = "nothing in a simulated cluster answers it: it stays unknown. Ask the cluster itself, as \
-                          `kafka-topics.sh --describe --unavailable-partitions` does";
+/// Reason for skipping a probe, with an alternative.
+const UNANSWERED: &str = "this probe is not simulated, so its result stays unknown. Query the cluster itself, for example with \
+     `kafka-topics.sh --describe --unavailable-partitions`";
 const ACTIVITY: &[&str] = &[
     "type",
     "name",
@@ -59,7 +59,7 @@ const ACTIVITY: &[&str] = &[
     "extensions",
 ];
 
-/// Programs that do nothing to a cluster unless something else is said of them.
+/// Programs that are not reported as skipped when they have no effect on a cluster.
 const HARMLESS: &[&str] =
     &["echo", "printf", "true", "sleep", "cat", "ls", "curl", "kubectl", "docker", "ssh", "bash", "sh", "kill"];
 
@@ -75,7 +75,7 @@ pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
     Ok(outlined(text, given)?.0)
 }
 
-/// Reads a file, and what a journal repeats of it.
+/// Reads a file, and also returns the outline needed to write its journal.
 ///
 /// # Errors
 /// The file as a whole cannot be read.
@@ -83,7 +83,7 @@ pub fn outlined(text: &str, given: &Given) -> Result<(Experiment, Outline), Prob
     let text = &*document::as_meant(text);
     let documents = document::documents(text)?;
     let [document] = &documents[..] else {
-        return Err(Problem { line: 1, text: "a file holds one experiment".to_owned() });
+        return Err(Problem { line: 1, text: "expected exactly one experiment per file".to_owned() });
     };
     let journal = journal::experiment(document);
     let experiment = journal.unwrap_or(document);
@@ -112,7 +112,8 @@ pub fn outlined(text: &str, given: &Given) -> Result<(Experiment, Outline), Prob
     Ok((Experiment { title, steps, hits, wishes, lasts }.tidy(), outline))
 }
 
-/// The probes as expectations, at the moments at which the toolkit asks; and which of them tell of each probe.
+/// Converts probes to assertions at the times when the toolkit would run them. Also returns each probe's assertion
+/// indices.
 fn wishes(looks: &[(usize, Option<Check>)], asks: Asks, end: Span) -> (Vec<Wish>, Vec<[Option<usize>; 3]>) {
     let mut wishes = Vec::new();
     let mut wish = |is_due: bool, line: usize, check: Check| {
@@ -137,14 +138,14 @@ fn wishes(looks: &[(usize, Option<Check>)], asks: Asks, end: Span) -> (Vec<Wish>
 struct Reading<'a> {
     source: Source<'a>,
     shell: Shell,
-    /// What `${name}` stands for.
+    /// Values for `${name}` substitution.
     values: BTreeMap<String, String>,
     /// All activities, by name.
     named: BTreeMap<String, &'a Node>,
-    /// What each probe of the hypothesis looks at, with its line.
+    /// The line and simulated check of each probe in the hypothesis.
     looks: Vec<(usize, Option<Check>)>,
     probes: Vec<Activity>,
-    /// What objects of Kubernetes do that the method creates, with their names.
+    /// Faults of the Kubernetes objects that the method creates, with the objects' names.
     objects: Vec<(String, Hit)>,
 }
 
@@ -176,23 +177,23 @@ impl<'a> Reading<'a> {
                 continue;
             }
             let hint = crate::nearest::hint(&key.name, FIELDS.iter().copied());
-            self.source.wrong(key.at, format!("`{}` is ignored in silence{hint}", key.name));
+            self.source.wrong(key.at, format!("`{}` is silently ignored{hint}", key.name));
         }
         for field in ["title", "description"] {
             if experiment.get(field).is_none() {
-                self.source.wrong(experiment.at, format!("`{field}` is missing: `chaos validate` refuses the file"));
+                self.source.wrong(experiment.at, format!("`{field}` is missing: `chaos validate` rejects the file"));
             }
         }
         let harms = items(experiment.get("method")).iter().any(|activity| activity.text("type") == Some("action"));
         if harms && items(experiment.get("rollbacks")).is_empty() {
             let at = experiment.get("rollbacks").map_or(experiment.at, |node| node.at);
-            self.source.warn(at, "there are no `rollbacks`: what the method did stays");
+            self.source.warn(at, "there are no `rollbacks`: the method's faults stay in place");
         }
         if items(experiment.get("method")).is_empty() {
-            self.source.warn(experiment.at, "`method` is empty: nothing goes wrong");
+            self.source.warn(experiment.at, "`method` is empty: no fault is injected");
         }
         if experiment.get("steady-state-hypothesis").is_none() {
-            self.source.warn(experiment.at, "without a `steady-state-hypothesis` no run can find anything");
+            self.source.warn(experiment.at, "without a `steady-state-hypothesis`, no run can detect a problem");
         }
     }
 
@@ -228,7 +229,7 @@ impl<'a> Reading<'a> {
         }
     }
 
-    /// The activity that an entry refers to, or itself.
+    /// Resolves an entry's `ref`, or returns the entry itself.
     fn meant<'n>(&mut self, activity: &'n Node) -> &'n Node
     where
         'a: 'n,
@@ -244,7 +245,7 @@ impl<'a> Reading<'a> {
         }
     }
 
-    /// A text with what `${name}` stands for.
+    /// Substitutes `${name}` values in a text.
     fn filled(&self, text: &str) -> String {
         let mut text = text.to_owned();
         for (name, value) in &self.values {
@@ -291,9 +292,8 @@ impl<'a> Reading<'a> {
             && !does(&self.source.steps[told.0..])
             && !does(self.shell.steps_since(told.1))
         {
-            let why = format!(
-                "`{program}` is no command that is read; one that is, such as `systemctl stop kafka`, says what it does"
-            );
+            let why =
+                format!("`{program}` is not a supported command; use one that is, such as `systemctl stop kafka`");
             self.source.step(entry.at, &name, Verdict::Refused(why));
         }
         let told = self.source.steps[told.0..].iter().chain(self.shell.steps_since(told.1));
@@ -389,7 +389,7 @@ impl<'a> Reading<'a> {
     }
 }
 
-/// Why something is not simulated, if it is not.
+/// Returns the reason of the first skipped verdict, if any.
 fn refused<'v>(verdicts: impl IntoIterator<Item = &'v Verdict>) -> Option<String> {
     verdicts.into_iter().find_map(|verdict| match verdict {
         Verdict::Refused(why) => Some(why.clone()),
@@ -403,7 +403,7 @@ fn provider_is_probe(function: &str) -> bool {
         .any(|start| function.starts_with(start))
 }
 
-/// A value as one text: the labels of a map become `a=b,c=d`.
+/// Flattens a value to one string. A map becomes `a=b,c=d`.
 fn flat(node: &Node) -> String {
     match &node.value {
         Value::Scalar(text) => text.clone(),

@@ -1,4 +1,4 @@
-//! Objects of Chaos Mesh that an experiment creates and deletes: the usual way to use both tools.
+//! Chaos Mesh objects that an experiment creates and deletes, which is the usual way to combine the two tools.
 
 use super::Reading;
 use crate::experiments::chaos_mesh;

@@ -1,4 +1,4 @@
-//! What a journal repeats of an experiment: the file as JSON, and when its activities are due.
+//! The parts of an experiment that a journal needs: the file as JSON, and the timing of its activities.
 
 use models::time::Span;
 use serde_json::Value as Json;
@@ -6,33 +6,33 @@ use serde_json::Value as Json;
 use crate::experiments::document::Source;
 use crate::yaml::node::{Node, Value};
 
-/// An experiment as its journal tells it.
+/// An experiment as its journal records it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Outline {
     /// The whole file.
     pub experiment: Json,
-    /// What says whether the state is steady.
+    /// The probes of the steady-state hypothesis.
     pub probes: Vec<Activity>,
-    /// Which of the experiment's wishes tells of each probe before the method, during it, and after it.
+    /// For each probe, the indices of its assertions before, during and after the method.
     pub answers: Vec<[Option<usize>; 3]>,
-    /// What is done.
+    /// The activities of the method.
     pub method: Vec<Activity>,
-    /// What undoes it.
+    /// The rollback activities.
     pub rollbacks: Vec<Activity>,
-    /// When the method is over, since the experiment began.
+    /// End of the method, relative to the start of the experiment.
     pub end: Span,
-    /// When the toolkit looks whether the state is steady.
+    /// The times at which the toolkit checks the hypothesis.
     pub asks: Asks,
 }
 
-/// The moments at which the toolkit looks whether the state is steady.
+/// The times at which the toolkit checks the steady-state hypothesis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Asks {
     /// Before the method.
     pub before: bool,
-    /// While it goes on.
+    /// During the method.
     pub during: bool,
-    /// After it, and before what undoes it.
+    /// After the method and before the rollbacks.
     pub after: bool,
 }
 
@@ -43,7 +43,7 @@ impl Default for Asks {
 }
 
 impl Asks {
-    /// What `runtime.hypothesis.strategy` says.
+    /// Reads `runtime.hypothesis.strategy`.
     pub(super) fn of(experiment: &Node) -> Self {
         let runtime = experiment.get("runtime").and_then(|runtime| runtime.get("hypothesis"));
         let (before, during, after) = match runtime.and_then(|hypothesis| hypothesis.text("strategy")) {
@@ -58,20 +58,20 @@ impl Asks {
     }
 }
 
-/// An activity, where it refers to another that one.
+/// An activity, with any `ref` resolved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Activity {
-    /// Its entry.
+    /// Its entry in the file.
     pub json: Json,
-    /// Why it is not simulated.
+    /// The reason if it is not simulated.
     pub refused: Option<String>,
-    /// When it begins, since the experiment began.
+    /// Start time, relative to the start of the experiment.
     pub at: Span,
-    /// When it is over.
+    /// End time.
     pub until: Span,
 }
 
-/// A value as JSON. Words mean what they mean in YAML 1.2.
+/// Converts a value to JSON, interpreting scalars as in YAML 1.2.
 pub(super) fn json(node: &Node, source: &Source<'_>) -> Json {
     match &node.value {
         Value::Scalar(text) if source.is_quoted(node.at) => Json::from(text.as_str()),

@@ -13,13 +13,13 @@ use crate::fault::{Fault, Route, Unsynced};
 use crate::netem::{Correlated, Loss, Netem};
 use crate::units::Share;
 
-/// How long whoever is stopped has to end by himself.
+/// Default grace period of a stopped process.
 const GRACE: Span = Span::from_secs(30);
 
-/// Arguments by name; maps and lists as one text.
+/// Arguments by name, with maps and lists flattened to strings.
 pub(super) type Arguments = BTreeMap<String, String>;
 
-/// Does what a function does; `None` if nobody here knows it.
+/// Translates a function call. Returns `None` if the function is unknown.
 pub(super) fn call(
     shell: &mut Shell,
     line: usize,
@@ -53,7 +53,7 @@ pub(super) fn call(
         shell.deed(line, &title, &state, Ok(Deed::default()));
         return Some(Ok(()));
     }
-    // `start_services` ends what `kill_services` began.
+    // `start_services` ends what `kill_services` started.
     if let Some((verb, noun)) = function.split_once('_')
         && !["chaosk8s", "chaostoxi"].contains(&package)
         && ["start", "resume", "unpause", "reconnect", "heal"].contains(&verb)
@@ -110,7 +110,7 @@ pub(super) fn call(
     Some(Ok(()))
 }
 
-/// What a function of one's own does to processes, as far as its name says it: `kill_services(num=1)`, `start_services`.
+/// Infers a custom function's fault from its name, as for `kill_services(num=1)`.
 fn by_name(function: &str, get: &Get<'_>, line: usize) -> Option<Told> {
     let (verb, noun) = function.split_once('_').unwrap_or((function, "processes"));
     let name = get(&["label_selector", "name", "host", "hosts", "service", "services", "container", "broker", "pod"]);
@@ -126,43 +126,45 @@ fn by_name(function: &str, get: &Get<'_>, line: usize) -> Option<Told> {
     };
     Some((
         format!("own:{noun}:{line}"),
-        Ok(Deed::one(fault, whom).differs("by its name: what it does stands in Python code")),
+        Ok(Deed::one(fault, whom).differs("inferred from its name; its Python code is not read")),
     ))
 }
 
-/// Why a function is not simulated, and what says the same.
+/// Returns the reason for skipping a function, with an alternative if there is one.
 pub(super) fn refusal(module: &str, function: &str) -> String {
     let has = |words: &[&str]| words.iter().any(|word| function.contains(word) || module.contains(word));
     let name = format!("{module}.{function}");
     if has(&["load", "produce_", "consume_"]) {
         return format!(
-            "`{name}` makes load, which the scenario's `workload` says: its clients write and read all the time"
+            "`{name}` generates load; use the scenario's `workload`, whose clients produce and consume \
+             continuously"
         );
     }
     if has(&["deployment", "rollout", "image"]) {
         return format!(
-            "`{name}` brings out an application; for a rolling restart of brokers say `kubectl rollout restart`"
+            "`{name}` deploys an application; for a rolling restart of brokers use `kubectl rollout restart`"
         );
     }
     let module = module.split('.').next().unwrap_or_default();
     if module == "platform" || has(&["getenv", "listdir", "getcwd", "exists", "stat", "gethostname", "uname"]) {
-        return format!("`{name}` only looks, and changes nothing");
+        return format!("`{name}` only reads and changes nothing");
     }
     if module == "chaosistio" {
-        return format!("`{name}` hits requests over HTTP, of which neither Kafka nor ZooKeeper has any");
+        return format!("`{name}` affects HTTP requests, which neither Kafka nor ZooKeeper uses");
     }
     if module == "chaosspring" {
         return format!(
-            "`{name}` is done by an application's own code: say what comes of it to a client, such as `kill` or `pause`"
+            "`{name}` runs inside the application; specify its effect on a client instead, such as `kill` or \
+             `pause`"
         );
     }
     if ["os", "shutil", "pathlib"].contains(&module) {
-        return format!("`{name}` changes files of the machine on which the toolkit runs");
+        return format!("`{name}` changes files on the host that runs the toolkit");
     }
     if has(&["topic", "consumer_group"]) {
-        return format!("`{name}` is an administrator's work, which the models do not have");
+        return format!("`{name}` is an admin operation that is not simulated");
     }
-    format!("what `{name}` does stands in Python code; say it as a process, such as `systemctl stop kafka`")
+    format!("the Python code of `{name}` is not read; use a process provider instead, such as `systemctl stop kafka`")
 }
 
 type Get<'a> = dyn Fn(&[&str]) -> Option<&'a str> + 'a;

@@ -13,7 +13,7 @@ fn errors(experiment: &Experiment, severity: Severity) -> Vec<&str> {
     all.filter(|remark| remark.severity == severity).map(|remark| remark.text.as_str()).collect()
 }
 
-/// A probe that can fail, and a rollback, so that only what a test adds is wrong.
+/// Returns an experiment with a probe that can fail, so that only what a test adds is wrong.
 fn experiment(method: &str, rest: &str) -> String {
     format!(
         r#"{{
@@ -69,7 +69,7 @@ fn functions_of_known_packages_are_faults() {
 }
 
 #[test]
-fn checks_that_cannot_hold_or_cannot_fail_are_told() {
+fn checks_that_cannot_hold_or_cannot_fail_are_reported() {
     let stop = r#"{"type": "action", "name": "stop", "provider": {"type": "process", "path": "true"}}"#;
     let found = file(&experiment(stop, r#", "rollback": []"#));
     assert!(errors(&found, Severity::Error)[0].contains("did you mean `rollbacks`"), "{found:?}");

@@ -1,10 +1,10 @@
-//! Checks: which of them can fail, and which can never hold.
+//! Finds tolerances that can never pass or never fail.
 
 use crate::experiments::document::{Source, items};
 use crate::experiments::units::{is_number, millionths};
 use crate::yaml::node::{Node, Value};
 
-/// Says what is wrong with the tolerance of a probe.
+/// Reports problems with a probe's tolerance.
 pub(super) fn judge(source: &mut Source<'_>, probe: &Node, tolerance: &Node) {
     let provider = probe.get("provider").and_then(|provider| provider.text("type")).unwrap_or_default();
     match &tolerance.value {
@@ -53,7 +53,7 @@ fn map(source: &mut Source<'_>, tolerance: &Node, provider: &str) {
             }
         }
         "regex" => match tolerance.text("pattern") {
-            Some(".*" | "") => source.warn(tolerance.at, "this pattern fits everything: the check cannot fail"),
+            Some(".*" | "") => source.warn(tolerance.at, "this pattern matches everything: the check cannot fail"),
             Some(_) => {}
             None => source.wrong(tolerance.at, missing("pattern")),
         },
@@ -62,7 +62,7 @@ fn map(source: &mut Source<'_>, tolerance: &Node, provider: &str) {
                 source.wrong(tolerance.at, missing("path"));
             }
             if provider == "process" && tolerance.get("target").is_none() {
-                source.warn(tolerance.at, "a process has its JSON in stdout: add `target: stdout`");
+                source.warn(tolerance.at, "a process returns its JSON on stdout: add `target: stdout`");
             }
             let notice = crate::experiments::Severity::Notice;
             source.remark(tolerance.at, notice, "this needs `pip install chaostoolkit-lib[jsonpath]`");

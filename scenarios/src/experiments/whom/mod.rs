@@ -1,4 +1,4 @@
-//! Who is meant in a cluster by a name, an address or a label.
+//! Resolves names, addresses and labels to the processes and hosts of a cluster.
 
 mod labels;
 
@@ -15,19 +15,19 @@ use crate::nearest::hint;
 use crate::scenario::Scenario;
 use crate::topology::SiteId;
 
-/// The answer for somebody who is left out.
+/// The `--target` value that excludes a name.
 const NOBODY: &str = "nobody";
 
-/// A name that nobody in the cluster has.
+/// A name that cannot be resolved in the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Question {
-    /// The name, as the answer has to repeat it.
+    /// The name, as it must be given to `--target`.
     pub name: String,
-    /// What is wrong with the answer, if there is one.
+    /// The error in the `--target` value. Empty if none was given.
     pub why: String,
 }
 
-/// Who was found.
+/// The result of resolving one name.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Found {
     Role(ProcessSelector),
@@ -36,14 +36,14 @@ pub(super) enum Found {
     Site(SiteId),
 }
 
-/// Everybody in a cluster.
+/// Resolver of target names in a cluster.
 pub(super) struct Cast<'a> {
     scenario: &'a Scenario,
     deployment: Deployment,
     answers: &'a BTreeMap<String, String>,
-    /// What had to be assumed.
+    /// Assumptions made so far.
     pub assumed: RefCell<Vec<String>>,
-    /// Names that mean a part of those of their kind, and do not say which.
+    /// Names that refer to an unspecified subset of the servers of their kind.
     parts: BTreeSet<String>,
 }
 
@@ -53,7 +53,8 @@ impl<'a> Cast<'a> {
         Self { scenario, deployment, answers, assumed: RefCell::default(), parts: BTreeSet::new() }
     }
 
-    /// The same where an experiment speaks of these: `zookeeper-east` is not everybody if there is a `zookeeper-west` too.
+    /// Registers all names that the experiment uses: `zookeeper-east` is only a subset if there is also a
+    /// `zookeeper-west`.
     pub(super) fn among<'n>(mut self, names: impl Iterator<Item = &'n String>) -> Self {
         let is_unclear = |name: &&String| {
             let has_number = |kind| number_of(name, kind).is_some();
@@ -72,7 +73,7 @@ impl<'a> Cast<'a> {
         self
     }
 
-    /// All names that an answer may give.
+    /// Returns all valid `--target` values.
     pub(super) fn words(&self) -> Vec<&str> {
         let topology = &self.scenario.topology;
         let servers = self.deployment.own().filter(|process| process.is_server()).map(|process| process.name.as_str());
@@ -81,9 +82,9 @@ impl<'a> Cast<'a> {
         servers.chain(places).chain(["brokers", "zookeepers", "controller", "zk-leader", NOBODY]).collect()
     }
 
-    /// Whom the words mean; nothing for somebody who is left out.
+    /// Resolves each name of a selector, omitting excluded ones.
     ///
-    /// With `as_hosts` an application's name means the hosts of the scenario's clients.
+    /// With `as_hosts`, an application's name resolves to the hosts of the scenario's clients.
     fn find(&self, whom: &Whom, as_hosts: bool) -> Result<Vec<Found>, Question> {
         let mut found = Vec::new();
         for name in &whom.names {
@@ -120,18 +121,21 @@ impl<'a> Cast<'a> {
         }
         let names: Vec<&str> = hosts.iter().map(|host| self.scenario.topology.host_name(*host)).collect();
         self.assume(format!(
-            "assumed: `{name}` means the hosts of the scenario's {role}s ({}), with all clients on them; `--target {name}=HOST` names another",
+            "assumed: `{name}` means the hosts of the scenario's {role}s ({}), with all clients on them (change \
+             with `--target {name}=HOST`)",
             names.join(", ")
         ));
         Some(hosts.into_iter().collect())
     }
 
-    /// Notes that somebody is no server of the cluster.
+    /// Notes that a name is assumed not to be a server of the cluster.
     fn leave_out(&self, name: &str) {
-        self.assume(format!("assumed: `{name}` is no server of the cluster; `--target {name}=broker1` says otherwise"));
+        self.assume(format!(
+            "assumed: `{name}` is not a server of the cluster (change with `--target {name}=broker1`)"
+        ));
     }
 
-    /// Notes what had to be assumed.
+    /// Records an assumption once.
     pub(super) fn assume(&self, text: String) {
         let mut assumed = self.assumed.borrow_mut();
         if !assumed.contains(&text) {
@@ -139,7 +143,7 @@ impl<'a> Cast<'a> {
         }
     }
 
-    /// A name in the words of scenario files.
+    /// Resolves a name in scenario syntax.
     fn exact(&self, word: &str) -> Option<Found> {
         let topology = &self.scenario.topology;
         let full = format!("{}.{word}", self.scenario.cluster_name);
@@ -159,7 +163,7 @@ impl<'a> Cast<'a> {
                 }
                 None => process
                     .and_then(|id| self.deployment.process(id))
-                    // `broker1` would be that of this cluster.
+                    // A plain `broker1` selector would refer to this cluster's broker.
                     .map(|process| {
                         if process.cluster == self.deployment.cluster {
                             process.selector()
@@ -179,14 +183,15 @@ impl<'a> Cast<'a> {
         self.exact(answer).ok_or_else(|| Question { name: name.to_owned(), why: unknown() })
     }
 
-    /// The machine of a script that does not say where it runs: that of the first broker.
+    /// Returns the host on which a script is assumed to run: that of the first broker, or of the first server of
+    /// `program`'s kind.
     fn here(&self, program: Option<&str>) -> Found {
         let kind = program.and_then(kind_of).unwrap_or(Kind::Broker);
         let first = |kind| self.deployment.own().find(|process| is(process, kind));
         let process = first(kind).or_else(|| first(Kind::Broker)).or_else(|| first(Kind::ZooKeeper));
         let host = process.map_or(HostId(0), |process| process.host);
         let name = self.scenario.topology.host_name(host);
-        self.assume(format!("assumed: the commands run on {name}; `--target {HERE}=HOST` names another one"));
+        self.assume(format!("assumed: the commands run on {name} (change with `--target {HERE}=HOST`)"));
         Found::Hosts(vec![host])
     }
 
@@ -205,12 +210,12 @@ impl<'a> Cast<'a> {
         let kind = self.kind_of(plain)?;
         let all = self.all(kind);
         let Some(number) = number_of(plain, kind) else {
-            // `zookeeper-london` are those who stand there.
+            // `zookeeper-london` selects the servers in that site.
             let there = self.site_in(plain).map(|site| self.servers(&Found::Site(site)));
             let is_there = |process: &ProcessSelector| there.as_ref().is_none_or(|there| there.contains(process));
             return Some(Found::Processes(all.into_iter().filter(is_there).collect()));
         };
-        // Pods of a set count from 0; everybody else is called as in the configuration, or counts from 1.
+        // StatefulSet pods count from 0. Other names use the configured id, or count from 1.
         let by_id = |number: u32| {
             let is_it = |process: &&Process| match process.kind {
                 ProcessKind::Broker { broker: id } | ProcessKind::Controller { node: id } => id.0 == number as i32,
@@ -228,12 +233,12 @@ impl<'a> Cast<'a> {
         found.map(|process| Found::Processes(vec![process]))
     }
 
-    /// The site that a name speaks of.
+    /// Returns the site that occurs in a name.
     fn site_in(&self, name: &str) -> Option<SiteId> {
         parts(name).find_map(|part| self.scenario.topology.site(part))
     }
 
-    /// Hosts that are called by an address, or by one in a network.
+    /// Returns the hosts whose name is this IP address or is in this network.
     fn addressed(&self, text: &str) -> Option<Vec<HostId>> {
         let (network, length) = text.split_once('/').unwrap_or((text, "32"));
         let (network, length) = (address(network)?, length.parse::<u32>().ok().filter(|length| *length <= 32)?);
@@ -245,7 +250,7 @@ impl<'a> Cast<'a> {
         (!hosts.is_empty()).then_some(hosts)
     }
 
-    /// What a name says of its bearer here: where controllers have machines of their own, they are meant by that word.
+    /// Returns the kind of server that a name suggests. `controller` refers to dedicated controllers if there are any.
     fn kind_of(&self, name: &str) -> Option<Kind> {
         let hosts = |kind| self.deployment.own().filter(move |process| is(process, kind)).map(|process| process.host);
         let are_apart = || hosts(Kind::Controller).any(|host| hosts(Kind::Broker).all(|other| other != host));
@@ -268,7 +273,7 @@ impl<'a> Cast<'a> {
             .collect()
     }
 
-    /// The brokers and ZooKeeper servers there.
+    /// Returns the servers that a result covers.
     fn servers(&self, found: &Found) -> Vec<ProcessSelector> {
         let on = |hosts: &[HostId]| {
             let servers = self.deployment.own().filter(|process| process.is_server() && hosts.contains(&process.host));
@@ -282,7 +287,7 @@ impl<'a> Cast<'a> {
         }
     }
 
-    /// Processes that are meant.
+    /// Resolves a selector to processes.
     pub(super) fn processes(&self, whom: &Whom) -> Result<Vec<ProcessSelector>, Question> {
         let found = self.find(whom, false)?;
         let mut processes: Vec<ProcessSelector> = Vec::new();
@@ -313,7 +318,7 @@ impl<'a> Cast<'a> {
         Ok(processes)
     }
 
-    /// Hosts that are meant.
+    /// Resolves a selector to hosts.
     pub(super) fn hosts(&self, whom: &Whom) -> Result<Vec<HostSelector>, Question> {
         let mut hosts = Vec::new();
         for found in self.find(whom, true)? {
@@ -340,7 +345,7 @@ impl<'a> Cast<'a> {
         HostSelector::Of(process).fixed(&self.deployment).map_or(HostSelector::Of(process), HostSelector::Host)
     }
 
-    /// Places that are meant, sites as such.
+    /// Resolves a selector to places. A single site stays a site.
     pub(super) fn places(&self, whom: &Whom) -> Result<Vec<Place>, Question> {
         if whom.names.is_empty() {
             return Ok(Vec::new());
@@ -352,13 +357,13 @@ impl<'a> Cast<'a> {
         Ok(self.hosts(whom)?.into_iter().map(Place::Host).collect())
     }
 
-    /// Every site.
+    /// Returns every site.
     pub(super) fn everywhere(&self) -> Vec<Place> {
         self.scenario.topology.site_ids().map(Place::Site).collect()
     }
 }
 
-/// An address of IPv4 as a number.
+/// Parses an IPv4 address to a number.
 fn address(text: &str) -> Option<u32> {
     let parts: Vec<u8> = text.split('.').map(|part| part.parse().ok()).collect::<Option<_>>()?;
     Some(u32::from_be_bytes(parts.try_into().ok()?))
@@ -391,7 +396,7 @@ fn names_that_differ_in_one_word_mean_different_servers() {
 }
 
 #[test]
-fn programs_beside_a_cluster_are_none_of_its_servers() {
+fn companion_programs_are_not_servers() {
     let scenario = crate::library::find("stretch-cluster").unwrap().scenario().unwrap();
     let answers = BTreeMap::new();
     let found = |name: &str| Cast::new(&scenario, &answers).processes(&Whom::named(name)).map(|found| found.len());
@@ -404,7 +409,7 @@ fn programs_beside_a_cluster_are_none_of_its_servers() {
 }
 
 #[test]
-fn controllers_with_machines_of_their_own_are_meant_by_that_word() {
+fn controller_selects_dedicated_controllers() {
     let answers = BTreeMap::new();
     let found = |scenario: &str, name: &str| {
         let scenario = crate::library::find(scenario).unwrap().scenario().unwrap();
