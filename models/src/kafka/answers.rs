@@ -1,4 +1,4 @@
-//! `RequestChannel.sendResponse`: the one way out for what a broker answers, whichever of its parts does so.
+//! `RequestChannel.sendResponse`: the single path for all of a broker's responses.
 
 use std::collections::VecDeque;
 
@@ -6,17 +6,17 @@ use super::protocol::{Frame, Origin, Response};
 use crate::id::ConnId;
 use crate::world::{Ctx, Message};
 
-/// What need not be waited for any more.
+/// A request that has completed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Settled {
-    /// The request has its answer.
+    /// The request was answered.
     Answered(Origin),
-    /// The connection is closed instead.
+    /// The connection was closed instead.
     HungUp(ConnId),
 }
 
-/// The outbox of a broker. An answer leaves at once, in its place among the other effects; the broker learns afterwards which
-/// requests are done with, since the next one of a connection is handled only then.
+/// A broker's response sender. Responses are sent immediately, in order with the other effects. The broker later
+/// collects the completed requests, because it handles a connection's next request only then.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Answers(VecDeque<Settled>);
 
@@ -27,13 +27,13 @@ impl Answers {
         self.0.push_back(Settled::Answered(origin));
     }
 
-    /// Closes an accepted connection in place of an answer.
+    /// Closes an accepted connection instead of responding.
     pub fn hang_up(&mut self, ctx: &mut Ctx<'_>, conn: ConnId) {
         ctx.close(conn);
         self.0.push_back(Settled::HungUp(conn));
     }
 
-    /// What was settled first and has not been asked for.
+    /// Takes the oldest completion.
     pub fn next_settled(&mut self) -> Option<Settled> {
         self.0.pop_front()
     }

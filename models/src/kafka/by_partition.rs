@@ -1,10 +1,12 @@
-//! A map from partitions, for the hot path: topics and partitions are small dense numbers, so a lookup is two indexings.
+//! A map keyed by partition, for the hot path. Topic and partition numbers are small and dense, so a lookup is plain
+//! indexing.
 
 use crate::id::{Topic, TopicPartition};
 
-/// Numbers of topics stand in blocks, of which mirrors fill the beginning of some: what lies between takes neither room nor time.
+/// Topic numbers are grouped in blocks. Mirrored topics use only the start of some blocks, and the gaps cost neither
+/// memory nor time.
 const BLOCK: usize = Topic::MOST as usize;
-/// Those below the brokers' own topics, and one for these.
+/// Number of blocks: those below the internal topics, plus one for the internal topics.
 const BLOCKS: usize = (Topic::FIRST_INTERNAL as usize).div_ceil(BLOCK) + 1;
 
 /// A map ordered by partition.
@@ -20,9 +22,9 @@ impl<V> Default for ByPartition<V> {
     }
 }
 
-/// The block of a topic, and its place there.
+/// Returns a topic's block and its index within the block.
 const fn place(Topic(number): Topic) -> (usize, usize) {
-    // Nearly all are a workload's, and this is asked several times for each record.
+    // Fast path: nearly all topics belong to the workload, and this runs several times per record.
     if (number as usize) < BLOCK {
         return (0, number as usize);
     }
@@ -32,52 +34,52 @@ const fn place(Topic(number): Topic) -> (usize, usize) {
     (number as usize / BLOCK, number as usize % BLOCK)
 }
 
-/// The first number of a block.
+/// Returns the first topic number of a block.
 const fn first_of(block: usize) -> usize {
     if block == BLOCKS - 1 { Topic::FIRST_INTERNAL as usize } else { block * BLOCK }
 }
 
 impl<V> ByPartition<V> {
-    /// How many there are.
+    /// Returns the number of entries.
     pub(crate) fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether there is none.
+    /// Returns whether the map is empty.
     pub(crate) fn is_empty(&self) -> bool {
         self.len == 0
     }
 
-    /// Whether there is one for the partition.
+    /// Returns whether the partition has an entry.
     pub(crate) fn contains_key(&self, id: TopicPartition) -> bool {
         self.get(id).is_some()
     }
 
-    /// The partition's.
+    /// Returns the partition's value.
     pub(crate) fn get(&self, id: TopicPartition) -> Option<&V> {
         self.topic(id.topic)?.get(usize::from(id.partition))?.as_ref()
     }
 
-    /// The partition's.
+    /// Returns the partition's value mutably.
     pub(crate) fn get_mut(&mut self, id: TopicPartition) -> Option<&mut V> {
         self.topic_mut(id.topic)?.get_mut(usize::from(id.partition))?.as_mut()
     }
 
-    /// Puts one in; returns the one that was there.
+    /// Inserts a value and returns the previous one.
     pub(crate) fn insert(&mut self, id: TopicPartition, value: V) -> Option<V> {
         let before = self.slot(id).replace(value);
         self.len += usize::from(before.is_none());
         before
     }
 
-    /// Takes one out.
+    /// Removes and returns a value.
     pub(crate) fn remove(&mut self, id: TopicPartition) -> Option<V> {
         let value = self.topic_mut(id.topic)?.get_mut(usize::from(id.partition))?.take()?;
         self.len -= 1;
         Some(value)
     }
 
-    /// All, in order.
+    /// Iterates over the entries, in order.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (TopicPartition, &V)> {
         let topics = self.blocks.iter().enumerate().flat_map(|(block, topics)| (first_of(block)..).zip(topics));
         topics.flat_map(|(topic, partitions)| {

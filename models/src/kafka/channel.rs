@@ -1,8 +1,9 @@
-//! `NetworkClient` for one destination: connecting with back-off and set-up time-outs, requests under way with time-outs.
+//! `NetworkClient` for one destination: connection setup with backoff and timeouts, and in-flight requests with
+//! timeouts.
 //!
-//! Used by the controller's send threads, the replica fetchers, the broker-to-controller channel, and the clients. The
-//! owner calls [`Channel::ready`] before it sends, routes inputs of the channel's connection here, and acts on the
-//! [`ChannelEvent`]s that come back.
+//! Used by the controller's send threads, the replica fetchers, the broker-to-controller channels and the clients. The
+//! owner calls [`Channel::ready`] before sending, routes the connection's inputs here, and handles the returned
+//! [`ChannelEvent`]s.
 
 #[cfg(test)]
 mod tests;
@@ -18,80 +19,82 @@ use crate::process::CloseReason;
 use crate::time::{Instant, Span};
 use crate::world::{Ctx, Message, Timer};
 
-/// Names a channel within its process; the owner chooses it, and finds the channel by it when a timer fires.
+/// Identifies a channel within its process. The owner chooses it, and uses it to route the channel's timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ChannelId {
     /// The controller's send thread for a broker.
     ControllerTo(BrokerId),
     /// A replica fetcher: source broker and fetcher number.
     Fetcher(BrokerId, u16),
-    /// `BrokerToControllerChannelManager` for AlterPartition (0) and AllocateProducerIds (1); the connection that asks for
-    /// controlled shutdown (2).
+    /// A broker-to-controller channel (`BrokerToControllerChannelManager`): AlterPartition (0), AllocateProducerIds
+    /// (1), controlled shutdown (2), and in KRaft mode heartbeats (3) and forwarding (4).
     ToController(u8),
     /// A client's connection to a broker.
     Client(ClientId, BrokerId),
-    /// A consumer's second connection to a broker, to the coordinator of its group: a join may keep it busy for minutes
+    /// A consumer's separate connection to its group coordinator, which a join can block for minutes
     /// (`ConsumerCoordinator`, node id `Integer.MAX_VALUE - id`).
     Coordinator(ClientId, BrokerId),
     /// A client's connection to a bootstrap server, by its position in the list.
     Bootstrap(ClientId, u16),
-    /// To another node of the metadata quorum.
+    /// A connection to another node of the metadata quorum.
     Quorum(BrokerId),
 }
 
 /// A timer of a channel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct ChannelTimer {
-    /// Which channel.
+    /// The channel.
     pub channel: ChannelId,
-    /// What for.
+    /// The timer's purpose.
     pub kind: ChannelTimerKind,
 }
 
 crate::numbered! {
-    /// What a channel's timer is for.
+    /// Purpose of a channel's timer.
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]
     pub enum ChannelTimerKind {
-        /// The TCP connection takes too long.
+        /// The TCP connection attempt has timed out.
         SetupTimeout(ConnId) = 0,
         /// The oldest request may have timed out.
         RequestTimeout = 1,
         /// The reconnect back-off is over.
         Backoff = 2,
-        /// The answer to ApiVersions takes too long.
+        /// ApiVersions has timed out.
         VersionsTimeout(ConnId) = 3,
     }
 }
 
-/// Limits of a channel, from the owner's options.
+/// Timeouts and limits of a channel, from the owner's configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct ChannelLimits {
-    /// First wait for the connection; doubled after each attempt that failed.
+    /// Initial connection setup timeout; doubled after each failed attempt.
     pub setup_timeout: Span,
-    /// Longest wait for the connection.
+    /// Maximum connection setup timeout.
     pub setup_timeout_max: Span,
-    /// First pause before reconnecting; doubled after each failure.
+    /// Initial reconnect backoff; doubled after each failure.
     pub backoff: Span,
-    /// Longest pause before reconnecting.
+    /// Maximum reconnect backoff.
     pub backoff_max: Span,
-    /// Requests that may be under way.
+    /// Maximum number of in-flight requests.
     pub max_in_flight: usize,
-    /// Set where a thread blocks until it is connected.
+    /// Set if the owning thread blocks while connecting.
     pub blocking: Option<AwaitReady>,
 }
 
-/// `NetworkClientUtils.awaitReady`: the thread sleeps in `select` until the socket or the request time-out wakes it, and only then
-/// looks at the set-up time-out. After a failure its owner closes the `NetworkClient`'s node, which forgets all failures.
+/// `NetworkClientUtils.awaitReady`: the thread sleeps in `select` until the socket or the request timeout wakes it, and
+/// only then checks the setup timeout. After a failure the owner closes the `NetworkClient`'s node, which resets the
+/// failure counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct AwaitReady {
-    /// The longest that the thread waits for the connection.
+    /// Maximum total wait for the connection.
     pub socket_timeout: Span,
-    /// The longest that one `select` takes.
+    /// Maximum duration of one `select`.
     pub request_timeout: Span,
 }
 
 impl ChannelLimits {
-    /// For a broker's thread that blocks until it is connected, `socket_timeout` at most, and pauses after a failure.
+    /// Returns the limits of a broker thread that blocks for up to `socket_timeout` while connecting, and backs off for
+    /// `pause` after a failure.
     pub fn of_blocking_thread(config: &BrokerConfig, socket_timeout: Span, pause: Span) -> Self {
         let ms = |ms: u32| Span::from_ms(ms.into());
         Self {
@@ -106,7 +109,7 @@ impl ChannelLimits {
 }
 
 impl AwaitReady {
-    /// When the thread gives up, if the set-up time-out is `setup`.
+    /// Returns how long the thread waits before giving up, for the setup timeout `setup`.
     fn wakes_after(self, setup: Span) -> Span {
         let sleep = self.request_timeout.max(Span::from_ms(1));
         let sleeps = setup.as_ns().div_ceil(sleep.as_ns()).max(1);
@@ -114,10 +117,10 @@ impl AwaitReady {
     }
 }
 
-/// Something that happened on a connection, sorted out of [`crate::process::Input`] by the process that owns the channel.
+/// A connection event, extracted from [`crate::process::Input`] by the process that owns the channel.
 #[derive(Clone, Debug)]
 pub enum ConnInput {
-    /// The dialled connection is established.
+    /// The outgoing connection is established.
     Opened(ConnId),
     /// A message arrived.
     Frame(ConnId, Frame),
@@ -126,7 +129,7 @@ pub enum ConnInput {
 }
 
 impl ConnInput {
-    /// Which connection.
+    /// Returns the connection.
     pub fn conn(&self) -> ConnId {
         match self {
             Self::Opened(conn) | Self::Frame(conn, _) | Self::Closed(conn, _) => *conn,
@@ -134,29 +137,28 @@ impl ConnInput {
     }
 }
 
-/// What happened on a channel.
+/// An event for a channel's owner.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ChannelEvent {
-    /// The connection is up: send now.
+    /// The connection is ready for requests.
     Connected,
-    /// An answer.
+    /// A response arrived.
     Response {
-        /// To which request.
+        /// Correlation id of the request.
         correlation: u32,
-        /// What it says.
+        /// The response.
         response: Response,
     },
-    /// The connection is gone, or was closed by us for a time-out; the listed requests will never be answered. Their
-    /// outcome is unknown.
+    /// The connection was lost, or closed after a timeout. The outcome of the listed requests is unknown.
     Disconnected {
-        /// Requests that were under way, oldest first.
+        /// Requests that were in flight, oldest first.
         failed: Vec<u32>,
         /// True if a request time-out was the cause.
         timed_out: bool,
     },
     /// The back-off is over: [`Channel::ready`] may connect again.
     MayReconnect,
-    /// Nothing that matters.
+    /// No action is needed.
     Nothing,
 }
 
@@ -179,16 +181,17 @@ struct InFlight {
 #[derive(Clone, Debug, Hash)]
 pub struct Channel {
     id: ChannelId,
-    /// The broker that is to be found at `to`, as far as one is known.
+    /// The broker expected at `to`, if known.
     broker: Option<BrokerId>,
     to: Address,
     limits: ChannelLimits,
-    /// How long the answer to ApiVersions may take; `None` where nobody asks.
+    /// Timeout for ApiVersions; `None` if the channel does not send it.
     versions_timeout: Option<Span>,
     state: State,
-    /// Connections lost and attempts failed since a connection was last ready (`failedAttempts`): they lengthen the pause.
+    /// Disconnects and failed attempts since a connection was last ready (`failedAttempts`). They increase the backoff.
     failures: u32,
-    /// Attempts failed since a connection was last made (`failedConnectAttempts`): they lengthen the wait for a connection.
+    /// Failed attempts since a connection was last established (`failedConnectAttempts`). They increase the setup
+    /// timeout.
     failed_dials: u32,
     next_correlation: u32,
     in_flight: VecDeque<InFlight>,
@@ -196,7 +199,7 @@ pub struct Channel {
 }
 
 impl Channel {
-    /// A channel that is not connected, to `broker` or to whoever is there.
+    /// Creates a disconnected channel to `to`. `broker` is the broker expected there, if known.
     pub fn new(id: ChannelId, broker: Option<BrokerId>, to: Address, limits: ChannelLimits) -> Self {
         Self {
             id,
@@ -213,18 +216,18 @@ impl Channel {
         }
     }
 
-    /// The same with `discoverBrokerVersions`: a connection is ready only once ApiVersions is answered on it, which may take `timeout`.
-    /// So nothing is sent to a process that stands still while its kernel accepts connections.
+    /// Enables `discoverBrokerVersions`: a connection is ready only once ApiVersions is answered, within `timeout`. No
+    /// request is therefore sent to a paused process whose kernel still accepts connections.
     pub fn discovering_versions(self, timeout: Span) -> Self {
         Self { versions_timeout: Some(timeout), ..self }
     }
 
-    /// The destination.
+    /// Returns the destination.
     pub fn to(&self) -> Address {
         self.to
     }
 
-    /// The connection, once dialled.
+    /// Returns the connection, once connecting has begun.
     pub fn conn(&self) -> Option<ConnId> {
         match self.state {
             State::Idle | State::BackingOff => None,
@@ -239,17 +242,18 @@ impl Channel {
         matches!(self.state, State::Connected { .. })
     }
 
-    /// Whether it neither is nor tries to be connected, and may be dialled at once.
+    /// Returns whether the channel is disconnected and may connect immediately.
     pub fn is_idle(&self) -> bool {
         matches!(self.state, State::Idle)
     }
 
-    /// Requests under way.
+    /// Returns the number of in-flight requests.
     pub fn in_flight(&self) -> usize {
         self.in_flight.len()
     }
 
-    /// Whether a request can be sent now. Dials if the channel is idle; [`ChannelEvent::Connected`] follows.
+    /// Returns whether a request can be sent now. If the channel is idle, starts connecting;
+    /// [`ChannelEvent::Connected`] follows.
     pub fn ready(&mut self, ctx: &mut Ctx<'_>) -> bool {
         if matches!(self.state, State::Idle) {
             let conn = ctx.connect(self.to);
@@ -262,10 +266,11 @@ impl Channel {
         self.is_connected() && self.in_flight.len() < self.limits.max_in_flight
     }
 
-    /// Sends a request and waits at most `timeout` for the answer. Returns its correlation id.
+    /// Sends a request with a response timeout, and returns its correlation id.
     ///
     /// # Panics
-    /// If [`Channel::ready`] does not say so.
+    ///
+    /// If the channel is not connected; check [`Channel::ready`] first.
     pub fn send(&mut self, ctx: &mut Ctx<'_>, request: Request, timeout: Span) -> u32 {
         let correlation = self.send_without_answer(ctx, request);
         let timeout = timeout + CLOCK_TICK;
@@ -276,10 +281,11 @@ impl Channel {
         correlation
     }
 
-    /// Sends a request that nobody answers (`acks=0`). Returns its correlation id.
+    /// Sends a request that has no response (`acks=0`), and returns its correlation id.
     ///
     /// # Panics
-    /// If [`Channel::ready`] does not say so.
+    ///
+    /// If the channel is not connected; check [`Channel::ready`] first.
     pub fn send_without_answer(&mut self, ctx: &mut Ctx<'_>, request: Request) -> u32 {
         let State::Connected { conn } = self.state else { panic!("a request needs a connected channel") };
         self.write(ctx, conn, request)
@@ -292,7 +298,7 @@ impl Channel {
         self.next_correlation
     }
 
-    /// Takes what happened on the channel's connection.
+    /// Handles an event on the channel's connection.
     pub fn on_input(&mut self, ctx: &mut Ctx<'_>, input: ConnInput) -> ChannelEvent {
         match input {
             ConnInput::Opened(conn) => self.on_opened(ctx, conn),
@@ -301,7 +307,7 @@ impl Channel {
         }
     }
 
-    /// The dialled connection is established.
+    /// Handles an established connection.
     pub fn on_opened(&mut self, ctx: &mut Ctx<'_>, opened: ConnId) -> ChannelEvent {
         let State::Connecting { conn, setup_timer } = self.state else { return ChannelEvent::Nothing };
         if conn != opened {
@@ -322,7 +328,7 @@ impl Channel {
         ChannelEvent::Connected
     }
 
-    /// The connection is gone or was refused.
+    /// Handles a lost or refused connection.
     pub fn on_closed(&mut self, ctx: &mut Ctx<'_>, closed: ConnId, _reason: CloseReason) -> ChannelEvent {
         if self.conn() != Some(closed) {
             return ChannelEvent::Nothing;
@@ -330,7 +336,7 @@ impl Channel {
         self.lose(ctx, false)
     }
 
-    /// A message arrived on the connection. Answers to requests that were given up are dropped.
+    /// Handles an incoming message. Responses to abandoned requests are dropped.
     pub fn on_frame(&mut self, ctx: &mut Ctx<'_>, conn: ConnId, frame: Frame) -> ChannelEvent {
         if self.conn() != Some(conn) {
             return ChannelEvent::Nothing;
@@ -352,7 +358,7 @@ impl Channel {
         ChannelEvent::Response { correlation: frame.correlation, response }
     }
 
-    /// One of the channel's timers fired.
+    /// Handles one of the channel's timers.
     pub fn on_timer(&mut self, ctx: &mut Ctx<'_>, kind: ChannelTimerKind) -> ChannelEvent {
         match kind {
             ChannelTimerKind::SetupTimeout(timed_out) => match self.state {
@@ -380,7 +386,7 @@ impl Channel {
                     return ChannelEvent::Nothing;
                 };
                 if deadline <= ctx.now {
-                    // `NetworkClient.handleTimedOutRequests`: the connection goes, and every request with it.
+                    // `NetworkClient.handleTimedOutRequests` closes the connection, which fails all its requests.
                     if let Some(conn) = self.conn() {
                         ctx.close(conn);
                     }
@@ -399,7 +405,7 @@ impl Channel {
         self.lose(ctx, false)
     }
 
-    /// Closes the connection for good: nothing of this channel will fire any more.
+    /// Closes the connection permanently and cancels its timeouts.
     pub fn shut(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(conn) = self.conn() {
             ctx.close(conn);
@@ -411,7 +417,7 @@ impl Channel {
 
     fn lose(&mut self, ctx: &mut Ctx<'_>, timed_out: bool) -> ChannelEvent {
         let pause = backoff(ctx, self.limits.backoff, self.limits.backoff_max, self.failures);
-        // A blocking thread's owner has the node forgotten.
+        // A blocking thread's owner resets the node's failure counts.
         if self.limits.blocking.is_none() {
             self.failures += 1;
             self.failed_dials += u32::from(matches!(self.state, State::Connecting { .. }));
@@ -437,13 +443,14 @@ impl Channel {
     }
 }
 
-/// A request has timed out when *more* than its time has passed, in whole milliseconds (`InFlightRequests.hasExpiredRequest`), and
-/// `NetworkClient.poll` reads what has arrived before it looks. So a producer hears of a broker near by that gives a write up after the
-/// same time, and keeps its connection.
+/// Added to every request timeout. A request expires only when *more* than its timeout has passed, in whole
+/// milliseconds (`InFlightRequests.hasExpiredRequest`), and `NetworkClient.poll` reads responses before checking. So
+/// when a nearby broker times a write out after the same duration, the producer gets the error and keeps its
+/// connection.
 const CLOCK_TICK: Span = Span::from_ms(1);
 
-/// `ExponentialBackoff` as `ClusterConnectionStates` uses it: `first` doubled per failure up to `max`, plus or minus 20 %; `first`
-/// itself, exactly, where `max` leaves no room to grow.
+/// `ExponentialBackoff` as `ClusterConnectionStates` uses it: `first`, doubled per failure up to `max`, with 20 %
+/// jitter. Returns exactly `first` if `max` is not larger.
 fn backoff(ctx: &mut Ctx<'_>, first: Span, max: Span, failures: u32) -> Span {
     if max <= first {
         return first;

@@ -1,4 +1,4 @@
-//! `server.properties`, producer and consumer properties: the options that the model knows.
+//! The modelled broker (`server.properties`), producer and consumer configuration properties.
 
 use super::client::recovery::RecoveryStrategy;
 use super::inter_broker_protocol::ProtocolVersion;
@@ -8,71 +8,72 @@ use crate::time::Span;
 use crate::zk::client::ClientCnxnSocket;
 
 options! {
-    /// The options of a broker, with the defaults of Kafka 3.6 (`KafkaConfig`, `Defaults`). Sizes are bytes.
+    /// Broker configuration, with the defaults of Kafka 3.6 (`KafkaConfig`, `Defaults`). Sizes are in bytes.
     pub struct BrokerConfig {
         /// The broker's id.
         broker_id: i32 = 0, "broker.id" in 0..=32_767;
-        /// Where it stands: replicas of a partition are spread over racks, and a selector may prefer the reader's own.
+        /// The broker's rack. Replicas of a partition are spread over racks, and a replica selector may prefer the
+        /// consumer's.
         rack: Option<Text> = None, "broker.rack";
-        /// The session timeout asked of ZooKeeper.
+        /// The requested ZooKeeper session timeout.
         zookeeper_session_timeout_ms: u32 = 18_000, "zookeeper.session.timeout.ms" in 1..=3_600_000;
-        /// How long start-up waits for ZooKeeper; unset means the session timeout.
+        /// Maximum wait for ZooKeeper at start-up; defaults to the session timeout.
         zookeeper_connection_timeout_ms: Option<u32> = None, "zookeeper.connection.timeout.ms";
-        /// Requests under way to ZooKeeper, all threads together.
+        /// Maximum in-flight requests to ZooKeeper, across all threads.
         zookeeper_max_in_flight_requests: u32 = 10, "zookeeper.max.in.flight.requests" in 1..=100_000;
         /// The socket implementation of the ZooKeeper client; TLS needs Netty.
         zookeeper_client_cnxn_socket: ClientCnxnSocket = ClientCnxnSocket::Nio, "zookeeper.clientCnxnSocket";
-        /// Connect wait and in-flight limit of connections to and from the controller.
+        /// Connect and request timeout of connections to and from the controller.
         controller_socket_timeout_ms: u32 = 30_000, "controller.socket.timeout.ms" in 1..=3_600_000;
-        /// In-flight limit of the broker's own requests.
+        /// Timeout of the broker's own requests.
         request_timeout_ms: u32 = 30_000, "request.timeout.ms" in 1..=3_600_000;
-        /// How far behind, in time, an in-sync replica may be.
+        /// Maximum time that a follower may lag before it is removed from the ISR.
         replica_lag_time_max_ms: u32 = 30_000, "replica.lag.time.max.ms" in 1..=3_600_000;
-        /// How long a replica fetch waits for data.
+        /// Maximum time that a replica fetch waits for data.
         replica_fetch_wait_max_ms: u32 = 500, "replica.fetch.wait.max.ms" in 0..=3_600_000;
-        /// How much data a replica fetch waits for.
+        /// Minimum bytes that a replica fetch waits for.
         replica_fetch_min_bytes: u32 = 1, "replica.fetch.min.bytes" in 0..=2_147_483_647;
-        /// Most bytes of one partition in a replica fetch.
+        /// Maximum bytes per partition in a replica fetch.
         replica_fetch_max_bytes: u32 = 1_048_576, "replica.fetch.max.bytes" in 1..=2_147_483_647;
-        /// Most bytes of a replica fetch.
+        /// Maximum bytes in a replica fetch response.
         replica_fetch_response_max_bytes: u32 = 10_485_760, "replica.fetch.response.max.bytes" in 1..=2_147_483_647;
-        /// Pause of a fetcher after an error.
+        /// Fetcher backoff after an error.
         replica_fetch_backoff_ms: u32 = 1_000, "replica.fetch.backoff.ms" in 0..=3_600_000;
-        /// Connect wait of replica fetchers.
+        /// Connect timeout of replica fetchers.
         replica_socket_timeout_ms: u32 = 30_000, "replica.socket.timeout.ms" in 1..=3_600_000;
         /// Fetcher threads per source broker.
         num_replica_fetchers: u32 = 1, "num.replica.fetchers" in 1..=1_000;
-        /// Which replica consumers read from: the leader if unset.
+        /// Selects the replica that consumers read from; the leader if unset.
         replica_selector_class: Option<ReplicaSelector> = None, "replica.selector.class";
-        /// How often high watermarks are written to disk.
+        /// Interval between high watermark checkpoints.
         replica_high_watermark_checkpoint_interval_ms: u32 = 5_000, "replica.high.watermark.checkpoint.interval.ms" in 1..=2_147_483_647;
-        /// First wait for a TCP connection.
+        /// Initial TCP connection setup timeout.
         socket_connection_setup_timeout_ms: u32 = 10_000, "socket.connection.setup.timeout.ms" in 1..=3_600_000;
-        /// Longest wait for a TCP connection.
+        /// Maximum TCP connection setup timeout.
         socket_connection_setup_timeout_max_ms: u32 = 30_000, "socket.connection.setup.timeout.max.ms" in 1..=3_600_000;
         /// Whether a replica outside the ISR may lead.
         unclean_leader_election_enable: bool = false, "unclean.leader.election.enable";
-        /// Fewest in-sync replicas for `acks=all`.
+        /// Minimum number of in-sync replicas for `acks=all`.
         min_insync_replicas: u32 = 1, "min.insync.replicas" in 1..=32_767;
-        /// Replicas of topics created without saying how many.
+        /// Default replication factor of new topics.
         default_replication_factor: u32 = 1, "default.replication.factor" in 1..=32_767;
-        /// Partitions of topics created without saying how many.
+        /// Default partition count of new topics.
         num_partitions: u32 = 1, "num.partitions" in 1..=65_535;
         /// Whether the controller moves leadership back to preferred replicas.
         auto_leader_rebalance_enable: bool = true, "auto.leader.rebalance.enable";
-        /// How often it looks.
+        /// Interval between leader imbalance checks.
         leader_imbalance_check_interval_seconds: u32 = 300, "leader.imbalance.check.interval.seconds" in 1..=2_147_483_647;
-        /// From which share of misplaced leaders on, in percent.
+        /// Leader imbalance per broker, in percent, above which leadership is rebalanced.
         leader_imbalance_per_broker_percentage: u32 = 10, "leader.imbalance.per.broker.percentage" in 0..=100;
         /// Records between fsyncs of a log; the default is "never".
         log_flush_interval_messages: u64 = 9_223_372_036_854_775_807, "log.flush.interval.messages" in 1..=9_223_372_036_854_775_807u64;
         /// Time between fsyncs of a log; unset is "never".
         log_flush_interval_ms: Option<u64> = None, "log.flush.interval.ms";
-        /// How often recovery points are written.
+        /// Interval between recovery point checkpoints.
         log_flush_offset_checkpoint_interval_ms: u32 = 60_000, "log.flush.offset.checkpoint.interval.ms" in 1..=2_147_483_647;
         /// Segment size; a full segment is fsynced when it is rolled.
         log_segment_bytes: u32 = 1_073_741_824, "log.segment.bytes" in 14..=2_147_483_647;
-        /// Where logs are kept; a new log goes where the fewest are (`log.dirs`, or `log.dir`).
+        /// The log directories (`log.dirs` or `log.dir`). A new log goes to the one with the fewest logs.
         log_dirs: LogDirs = LogDirs::default(), "log.dirs";
         /// Directory of the metadata log in KRaft mode; unset means the first of `log.dirs`. The broker halts if it fails.
         metadata_log_dir: Option<Text> = None, "metadata.log.dir";
@@ -80,157 +81,159 @@ options! {
         num_recovery_threads_per_data_dir: u32 = 1, "num.recovery.threads.per.data.dir" in 1..=2_147_483_647;
         /// Age at which a segment is rolled.
         log_roll_hours: u32 = 168, "log.roll.hours" in 1..=2_147_483_647;
-        /// The same, finer; unset means `log.roll.hours`.
+        /// Segment roll age in milliseconds; defaults to `log.roll.hours`.
         log_roll_ms: Option<u64> = None, "log.roll.ms";
         /// Age at which a segment is deleted, -1 for never. Compared with its newest record's timestamp.
         log_retention_hours: i64 = 168, "log.retention.hours" in -1..=2_147_483_647i64;
-        /// The same, finer; unset means `log.retention.hours`.
+        /// Retention time in minutes; defaults to `log.retention.hours`.
         log_retention_minutes: Option<i64> = None, "log.retention.minutes";
-        /// The same, finer still; unset means `log.retention.minutes`.
+        /// Retention time in milliseconds; defaults to `log.retention.minutes`.
         log_retention_ms: Option<i64> = None, "log.retention.ms";
         /// Size of a log above which its oldest segments are deleted, -1 for none.
         log_retention_bytes: i64 = -1, "log.retention.bytes" in -1..=9_223_372_036_854_775_807i64;
-        /// How often a broker looks for segments to delete.
+        /// Interval between retention checks.
         log_retention_check_interval_ms: u32 = 300_000, "log.retention.check.interval.ms" in 1..=2_147_483_647;
-        /// Most bytes of a batch.
+        /// Maximum size of a batch.
         message_max_bytes: u32 = 1_048_588, "message.max.bytes" in 0..=2_147_483_647;
         /// Clock that stamps records. With `LogAppendTime` the broker checks no timestamps.
         log_message_timestamp_type: TimestampType = TimestampType::CreateTime, "log.message.timestamp.type";
-        /// Most that a record's timestamp may be ahead of the leader's clock (KIP-937). One hour since 4.0 (KIP-1030).
+        /// Maximum time by which a record's timestamp may be ahead of the leader's clock (KIP-937). One hour since 4.0
+        /// (KIP-1030).
         log_message_timestamp_after_max_ms: u64 = 9_223_372_036_854_775_807, "log.message.timestamp.after.max.ms" in 0..=9_223_372_036_854_775_807u64;
-        /// Most that a record's timestamp may be behind the leader's clock (KIP-937).
+        /// Maximum time by which a record's timestamp may be behind the leader's clock (KIP-937).
         log_message_timestamp_before_max_ms: u64 = 9_223_372_036_854_775_807, "log.message.timestamp.before.max.ms" in 0..=9_223_372_036_854_775_807u64;
-        /// How long the state of an idle producer is kept.
+        /// Time for which an idle producer's state is kept.
         producer_id_expiration_ms: u32 = 86_400_000, "producer.id.expiration.ms" in 1..=2_000_000_000;
-        /// Whether clients asking for a missing topic create it.
+        /// Whether a client's request for a missing topic creates it.
         auto_create_topics_enable: bool = true, "auto.create.topics.enable";
         /// Partitions of `__consumer_offsets`; a group belongs to the one that its name hashes to.
         offsets_topic_num_partitions: u32 = 50, "offsets.topic.num.partitions" in 1..=10_000;
-        /// Replicas of each of them.
+        /// Replication factor of `__consumer_offsets`.
         offsets_topic_replication_factor: u32 = 3, "offsets.topic.replication.factor" in 1..=32_767;
-        /// How long a commit waits for the replicas of the offsets topic.
+        /// Maximum time that an offset commit waits for replication.
         offsets_commit_timeout_ms: u32 = 5_000, "offsets.commit.timeout.ms" in 1..=3_600_000;
-        /// How long an empty group waits for more members before its first rebalance.
+        /// Time that an empty group waits for more members before its first rebalance.
         group_initial_rebalance_delay_ms: u32 = 3_000, "group.initial.rebalance.delay.ms" in 0..=3_600_000;
-        /// The least session timeout that a member may ask for.
+        /// Minimum session timeout that a member may request.
         group_min_session_timeout_ms: u32 = 6_000, "group.min.session.timeout.ms" in 0..=3_600_000;
-        /// The largest session timeout that a member may ask for.
+        /// Maximum session timeout that a member may request.
         group_max_session_timeout_ms: u32 = 1_800_000, "group.max.session.timeout.ms" in 0..=3_600_000;
         /// Whether SIGTERM moves leadership away first.
         controlled_shutdown_enable: bool = true, "controlled.shutdown.enable";
-        /// Attempts at that.
+        /// Maximum number of controlled shutdown attempts.
         controlled_shutdown_max_retries: u32 = 3, "controlled.shutdown.max.retries" in 0..=2_147_483_647;
-        /// Pause between attempts.
+        /// Backoff between controlled shutdown attempts.
         controlled_shutdown_retry_backoff_ms: u32 = 5_000, "controlled.shutdown.retry.backoff.ms" in 0..=3_600_000;
-        /// Request handlers. It matters up to protocol 2.6, where each may wait for a partition's lock.
+        /// Number of request handler threads. It matters up to protocol 2.6, where each can block on a partition lock.
         num_io_threads: u32 = 8, "num.io.threads" in 1..=2_147_483_647;
-        /// Selects the rules of its time; unset means the newest that the defects switched on leave possible, else that of the last release.
+        /// The inter-broker protocol version. Defaults to the newest under which all enabled known bugs can occur.
         inter_broker_protocol_version: Option<ProtocolVersion> = None, "inter.broker.protocol.version";
     }
 }
 
 options! {
-    /// The options of a producer, with the defaults of the Java client 3.6 (`ProducerConfig`).
+    /// Producer configuration, with the defaults of the Java client 3.6 (`ProducerConfig`).
     pub struct ProducerConfig {
-        /// How many replicas must have a record before it is acknowledged.
+        /// The replicas that must have a record before it is acknowledged.
         acks: Acks = Acks::All, "acks";
-        /// Whether retries are recognised by sequence numbers.
+        /// Whether brokers deduplicate retries by sequence number.
         enable_idempotence: bool = true, "enable.idempotence";
         /// Attempts after the first one.
         retries: u32 = 2_147_483_647, "retries" in 0..=2_147_483_647;
-        /// Requests under way per connection.
+        /// Maximum in-flight requests per connection.
         max_in_flight_requests_per_connection: u32 = 5, "max.in.flight.requests.per.connection" in 1..=2_147_483_647;
-        /// How long a batch waits for company.
+        /// Time that a batch waits for more records.
         linger_ms: u32 = 0, "linger.ms" in 0..=3_600_000;
-        /// Most bytes of a batch.
+        /// Maximum size of a batch in bytes.
         batch_size: u32 = 16_384, "batch.size" in 0..=2_147_483_647;
-        /// Bytes of records not yet answered.
+        /// Memory for unacknowledged records, in bytes.
         buffer_memory: u64 = 33_554_432, "buffer.memory" in 0..=1_000_000_000_000u64;
-        /// How long a request waits for its response.
+        /// Maximum wait for a response.
         request_timeout_ms: u32 = 30_000, "request.timeout.ms" in 0..=3_600_000;
-        /// How long a record may take in all.
+        /// Maximum total time to deliver a record, including retries.
         delivery_timeout_ms: u32 = 120_000, "delivery.timeout.ms" in 0..=86_400_000;
-        /// Pause before a retry.
+        /// Backoff before a retry.
         retry_backoff_ms: u32 = 100, "retry.backoff.ms" in 0..=3_600_000;
-        /// The longest pause, if each retry in a row waits twice as long. Clients know it since 3.7 (KIP-580).
+        /// Maximum retry backoff. If set, the backoff doubles with each retry, as in clients since 3.7 (KIP-580).
         retry_backoff_max_ms: Option<u32> = None, "retry.backoff.max.ms";
-        /// First pause before reconnecting.
+        /// Initial reconnect backoff.
         reconnect_backoff_ms: u32 = 50, "reconnect.backoff.ms" in 0..=3_600_000;
-        /// Longest pause before reconnecting.
+        /// Maximum reconnect backoff.
         reconnect_backoff_max_ms: u32 = 1_000, "reconnect.backoff.max.ms" in 0..=3_600_000;
-        /// How long `send()` waits for metadata and memory.
+        /// Maximum time that `send()` blocks for metadata or memory.
         max_block_ms: u32 = 60_000, "max.block.ms" in 0..=3_600_000;
-        /// Age at which metadata is refreshed unasked.
+        /// Age at which metadata are refreshed even without an error.
         metadata_max_age_ms: u32 = 300_000, "metadata.max.age.ms" in 0..=86_400_000;
-        /// What a client does that gets no answer from any broker it knows.
+        /// Recovery strategy when no known broker responds.
         metadata_recovery_strategy: RecoveryStrategy = RecoveryStrategy::None, "metadata.recovery.strategy";
-        /// For how long it tries to get metadata before it looks up its bootstrap servers again, if that is its strategy.
+        /// Time without metadata after which the client rebootstraps, if that is its strategy.
         metadata_recovery_rebootstrap_trigger_ms: u32 = 300_000, "metadata.recovery.rebootstrap.trigger.ms" in 0..=2_147_483_647;
-        /// First wait for a TCP connection.
+        /// Initial TCP connection setup timeout.
         socket_connection_setup_timeout_ms: u32 = 10_000, "socket.connection.setup.timeout.ms" in 1..=3_600_000;
-        /// Longest wait for a TCP connection.
+        /// Maximum TCP connection setup timeout.
         socket_connection_setup_timeout_max_ms: u32 = 30_000, "socket.connection.setup.timeout.max.ms" in 1..=3_600_000;
     }
 }
 
 options! {
-    /// The options of a consumer, with the defaults of the Java client 3.6 (`ConsumerConfig`).
+    /// Consumer configuration, with the defaults of the Java client 3.6 (`ConsumerConfig`).
     pub struct ConsumerConfig {
-        /// How long a fetch waits for data.
+        /// Maximum time that a fetch waits for data.
         fetch_max_wait_ms: u32 = 500, "fetch.max.wait.ms" in 0..=3_600_000;
-        /// How much data a fetch waits for.
+        /// Minimum bytes that a fetch waits for.
         fetch_min_bytes: u32 = 1, "fetch.min.bytes" in 0..=2_147_483_647;
-        /// Most bytes of a fetch.
+        /// Maximum bytes in a fetch response.
         fetch_max_bytes: u32 = 52_428_800, "fetch.max.bytes" in 0..=2_147_483_647;
-        /// Most bytes of one partition.
+        /// Maximum bytes per partition in a fetch response.
         max_partition_fetch_bytes: u32 = 1_048_576, "max.partition.fetch.bytes" in 0..=2_147_483_647;
-        /// Most records of a poll.
+        /// Maximum records per poll.
         max_poll_records: u32 = 500, "max.poll.records" in 1..=2_147_483_647;
-        /// How a group's leader divides the partitions, the most wanted first; in groups only, as are the next six.
+        /// Partition assignors in order of preference. This and the next six properties apply only in a group.
         partition_assignment_strategy: Strategies = Strategies::default(), "partition.assignment.strategy";
-        /// How long the coordinator waits for a heartbeat.
+        /// Maximum time that the coordinator waits for a heartbeat.
         session_timeout_ms: u32 = 45_000, "session.timeout.ms" in 1..=3_600_000;
-        /// How often the member tells the coordinator that it lives.
+        /// Interval between heartbeats to the coordinator.
         heartbeat_interval_ms: u32 = 3_000, "heartbeat.interval.ms" in 1..=3_600_000;
-        /// How long the application may take between polls; a rebalance waits as long for members to join.
+        /// Maximum time between polls, which is also the rebalance timeout.
         max_poll_interval_ms: u32 = 300_000, "max.poll.interval.ms" in 1..=3_600_000;
-        /// Whether positions are committed in the background; if not, after each poll that returned records, before the next.
+        /// Whether offsets are committed in the background. If not, they are committed after each poll that returned
+        /// records.
         enable_auto_commit: bool = true, "enable.auto.commit";
-        /// How often.
+        /// Interval between automatic commits.
         auto_commit_interval_ms: u32 = 5_000, "auto.commit.interval.ms" in 0..=3_600_000;
-        /// How long a synchronous commit is tried.
+        /// Timeout of a synchronous commit.
         default_api_timeout_ms: u32 = 60_000, "default.api.timeout.ms" in 0..=3_600_000;
-        /// Where the consumer stands: a broker with a replica selector sends it to a replica there (KIP-392).
+        /// The consumer's rack. A broker with a replica selector redirects it to a replica in that rack (KIP-392).
         client_rack: Option<Text> = None, "client.rack";
-        /// Where to begin without a position.
+        /// Starting position when there is no valid offset.
         auto_offset_reset: OffsetReset = OffsetReset::Latest, "auto.offset.reset";
-        /// How long a request waits for its response.
+        /// Maximum wait for a response.
         request_timeout_ms: u32 = 30_000, "request.timeout.ms" in 0..=3_600_000;
-        /// Pause before a retry.
+        /// Backoff before a retry.
         retry_backoff_ms: u32 = 100, "retry.backoff.ms" in 0..=3_600_000;
-        /// The longest pause, if each retry in a row waits twice as long. Clients know it since 3.7 (KIP-580).
+        /// Maximum retry backoff. If set, the backoff doubles with each retry, as in clients since 3.7 (KIP-580).
         retry_backoff_max_ms: Option<u32> = None, "retry.backoff.max.ms";
-        /// First pause before reconnecting.
+        /// Initial reconnect backoff.
         reconnect_backoff_ms: u32 = 50, "reconnect.backoff.ms" in 0..=3_600_000;
-        /// Longest pause before reconnecting.
+        /// Maximum reconnect backoff.
         reconnect_backoff_max_ms: u32 = 1_000, "reconnect.backoff.max.ms" in 0..=3_600_000;
-        /// Age at which metadata is refreshed unasked.
+        /// Age at which metadata are refreshed even without an error.
         metadata_max_age_ms: u32 = 300_000, "metadata.max.age.ms" in 0..=86_400_000;
-        /// What a client does that gets no answer from any broker it knows.
+        /// Recovery strategy when no known broker responds.
         metadata_recovery_strategy: RecoveryStrategy = RecoveryStrategy::None, "metadata.recovery.strategy";
-        /// For how long it tries to get metadata before it looks up its bootstrap servers again, if that is its strategy.
+        /// Time without metadata after which the client rebootstraps, if that is its strategy.
         metadata_recovery_rebootstrap_trigger_ms: u32 = 300_000, "metadata.recovery.rebootstrap.trigger.ms" in 0..=2_147_483_647;
-        /// First wait for a TCP connection.
+        /// Initial TCP connection setup timeout.
         socket_connection_setup_timeout_ms: u32 = 10_000, "socket.connection.setup.timeout.ms" in 1..=3_600_000;
-        /// Longest wait for a TCP connection.
+        /// Maximum TCP connection setup timeout.
         socket_connection_setup_timeout_max_ms: u32 = 30_000, "socket.connection.setup.timeout.max.ms" in 1..=3_600_000;
     }
 }
 
-/// How many replicas must have a record before the producer hears of it.
+/// The replicas that must have a record before it is acknowledged (`acks`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]
 pub enum Acks {
-    /// `0`: nobody answers.
+    /// `0`: no acknowledgement.
     None,
     /// `1`: the leader.
     Leader,
@@ -278,7 +281,7 @@ impl OptionValue for TimestampType {
     }
 }
 
-/// Which replica a consumer is sent to (`ReplicaSelector`, KIP-392).
+/// Policy for a consumer's preferred read replica (`ReplicaSelector`, KIP-392).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 pub enum ReplicaSelector {
     /// `LeaderSelector`: the leader.
@@ -305,10 +308,10 @@ impl OptionValue for ReplicaSelector {
     }
 }
 
-/// How a group's leader divides partitions among the members.
+/// A partition assignment strategy of a consumer group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]
 pub enum Strategy {
-    /// `RangeAssignor`: of each topic a run of partitions to each member.
+    /// `RangeAssignor`: a contiguous range of each topic's partitions per member.
     Range,
     /// `RoundRobinAssignor`: all partitions in turn.
     RoundRobin,
@@ -321,13 +324,13 @@ impl Strategy {
         [("RangeAssignor", Self::Range), ("RoundRobinAssignor", Self::RoundRobin), ("StickyAssignor", Self::Sticky)];
 }
 
-/// `partition.assignment.strategy`: the most wanted first.
+/// `partition.assignment.strategy`, in order of preference.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 pub struct Strategies(pub std::sync::Arc<[Strategy]>);
 
 impl Default for Strategies {
-    /// The client's default lists the cooperative assignor behind this one; as long as a group's members all do, the group
-    /// uses the first (KIP-726).
+    /// The Java client's default also lists the cooperative assignor, second. While all members use that default, the
+    /// group picks the range assignor (KIP-726).
     fn default() -> Self {
         Self([Strategy::Range].into())
     }
@@ -352,7 +355,7 @@ impl OptionValue for Strategies {
     }
 }
 
-/// Where a consumer begins without a valid position.
+/// A consumer's starting position when it has no valid offset (`auto.offset.reset`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 pub enum OffsetReset {
     /// At the log's start.
@@ -388,7 +391,7 @@ impl OptionValue for OffsetReset {
 pub struct LogDirs(Vec<String>);
 
 impl LogDirs {
-    /// Most directories of a broker.
+    /// Maximum number of directories per broker.
     pub const MOST: usize = 64;
 
     /// The paths, in the order written; at least one.
@@ -396,7 +399,7 @@ impl LogDirs {
         &self.0
     }
 
-    /// The number of a path.
+    /// Returns the index of a path.
     pub fn position(&self, path: &str) -> Option<u8> {
         self.0.iter().position(|known| known == path).map(|index| index as u8)
     }
@@ -437,17 +440,17 @@ impl OptionValue for Text {
 }
 
 impl BrokerConfig {
-    /// The rules that a broker with these defects follows towards other brokers, and its defects with those that such rules
-    /// bring along.
+    /// Returns the effective inter-broker protocol version, and `defects` plus the known bugs inherent in that version.
     pub fn rules(&self, defects: Defects) -> (ProtocolVersion, Defects) {
         let version = self.inter_broker_protocol_version.unwrap_or_else(|| ProtocolVersion::newest_with(defects));
         (version, defects.union(version.brings()))
     }
 
-    /// The first option with which no broker starts, and why (`KafkaConfig.validateValues`).
+    /// Checks the constraints between properties (`KafkaConfig.validateValues`).
     ///
     /// # Errors
-    /// There is such an option.
+    ///
+    /// The name of the first property that would prevent a broker from starting, and the reason.
     pub fn validate(&self) -> Result<(), (&'static str, String)> {
         const FETCH_WAIT: &str = "replica.fetch.wait.max.ms";
         let wait = self.replica_fetch_wait_max_ms;
@@ -469,12 +472,12 @@ impl BrokerConfig {
         self.metadata_log_dir.as_ref().map_or(Some(0), |dir| self.log_dirs.position(&dir.0))
     }
 
-    /// The ZooKeeper session timeout that the broker asks for.
+    /// Returns the requested ZooKeeper session timeout.
     pub fn zookeeper_session_timeout(&self) -> Span {
         Span::from_ms(self.zookeeper_session_timeout_ms.into())
     }
 
-    /// How long start-up waits for ZooKeeper.
+    /// Returns the maximum wait for ZooKeeper at start-up.
     pub fn zookeeper_connection_timeout(&self) -> Span {
         Span::from_ms(self.zookeeper_connection_timeout_ms.unwrap_or(self.zookeeper_session_timeout_ms).into())
     }

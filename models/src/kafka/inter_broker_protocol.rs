@@ -1,24 +1,27 @@
-//! `inter.broker.protocol.version`: which rules brokers follow among themselves (`MetadataVersion`, once `ApiVersion`).
+//! `inter.broker.protocol.version`: the protocol that brokers use with each other (`MetadataVersion`, formerly
+//! `ApiVersion`).
 //!
-//! | rule | since | before |
+//! | feature | since | before |
 //! |---|---|---|
-//! | a follower asks its leader where its epochs end (KIP-101) | 0.11.0-IV2 | it truncates to its own high watermark |
-//! | incremental fetch sessions (KIP-227) | 1.1-IV0 | every fetch names every partition |
-//! | answers to epoch queries carry the epoch that they are about (KIP-279) | 2.0-IV0 | an offset alone, one round |
-//! | fetches and epoch queries carry the leader epoch (KIP-320) | 2.1-IV2 | nobody is fenced by it |
-//! | answers to fetches tell where logs part (KIP-595) | 2.7-IV1 | an epoch query before the first fetch |
-//! | leaders ask the controller to change the ISR (KIP-497) | 2.7-IV2 | they write it to ZooKeeper, up to Kafka 3.0 with the partition locked |
+//! | truncation by leader epoch (KIP-101) | 0.11.0-IV2 | followers truncate to their own high watermark |
+//! | incremental fetch sessions (KIP-227) | 1.1-IV0 | every fetch lists every partition |
+//! | epoch responses carry their epoch (KIP-279) | 2.0-IV0 | only an offset, in one round |
+//! | fetches and epoch queries carry the leader epoch (KIP-320) | 2.1-IV2 | no fencing by leader epoch |
+//! | fetch responses report divergence (KIP-595) | 2.7-IV1 | an epoch query before the first fetch |
+//! | ISR changes go through the controller (KIP-497) | 2.7-IV2 | leaders write the ISR to ZooKeeper |
 //!
-//! What was a defect of the protocol and not of the code goes by its switch, which an old version brings along; see
-//! [`ProtocolVersion::brings`]. Not modelled by version: who writes blocks of producer ids (KIP-730), control requests without
-//! broker epoch (KIP-380) or StopReplica without leader epoch (KIP-570), topic ids, old message formats.
+//! Up to Kafka 3.0, a leader holds the partition's lock while it writes the ISR to ZooKeeper.
+//!
+//! Flaws of the protocol itself are modelled as known bugs, which an old version enables; see
+//! [`ProtocolVersion::brings`]. Not modelled by version: who writes producer id blocks (KIP-730), control requests
+//! without a broker epoch (KIP-380), StopReplica without a leader epoch (KIP-570), topic ids and old message formats.
 
 use serde::{Deserialize, Serialize};
 
 use crate::defect::{Defect, Defects};
 use crate::options::OptionValue;
 
-/// Releases with the number of their last change of the protocol (`-IVn`), oldest first.
+/// Kafka versions with the number of their last protocol revision (`-IVn`), oldest first.
 const RELEASES: &[(&str, u8)] = &[
     ("0.10.2", 0),
     ("0.11.0", 2),
@@ -45,7 +48,7 @@ const RELEASES: &[(&str, u8)] = &[
     ("3.9", 0),
 ];
 
-/// A version of the protocol among brokers, from 0.10.2 to 3.9. A later one compares greater.
+/// An inter-broker protocol version, from 0.10.2 to 3.9. Later versions compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct ProtocolVersion {
     /// Position among the releases.
@@ -53,7 +56,7 @@ pub struct ProtocolVersion {
     change: u8,
 }
 
-/// Position of a release that is listed.
+/// Returns the index of a version in `RELEASES`.
 const fn release(name: &str) -> u8 {
     let mut at = 0;
     while at < RELEASES.len() {
@@ -62,7 +65,7 @@ const fn release(name: &str) -> u8 {
         }
         at += 1;
     }
-    panic!("the release is listed")
+    panic!("the version is not in RELEASES")
 }
 
 const fn same(a: &[u8], b: &[u8]) -> bool {
@@ -74,7 +77,7 @@ const fn same(a: &[u8], b: &[u8]) -> bool {
 }
 
 impl ProtocolVersion {
-    /// What a broker of the last release follows unless told otherwise.
+    /// The latest version, which is the default.
     pub const LATEST: Self = Self { release: RELEASES.len() as u8 - 1, change: RELEASES[RELEASES.len() - 1].1 };
 
     const KIP_101: Self = Self { release: release("0.11.0"), change: 2 };
@@ -84,7 +87,7 @@ impl ProtocolVersion {
     const KIP_595: Self = Self { release: release("2.7"), change: 1 };
     const KIP_497: Self = Self { release: release("2.7"), change: 2 };
 
-    /// Whether a follower fetches from its log's end at once and truncates when an answer tells that the logs part
+    /// Returns whether followers fetch from their log end immediately, and truncate when a response reports divergence
     /// (`isTruncationOnFetchSupported`).
     pub fn truncates_on_fetch(self) -> bool {
         self >= Self::KIP_595
@@ -100,27 +103,27 @@ impl ProtocolVersion {
         self >= Self::KIP_227
     }
 
-    /// The defects that were part of the protocol: they cannot be repaired while it is spoken.
+    /// Returns the known bugs inherent in this protocol version, which cannot be fixed while it is in use.
     pub fn brings(self) -> Defects {
         Self::PARTS.into_iter().filter(|(since, _)| self < *since).map(|(_, defect)| defect).collect()
     }
 
-    /// The oldest protocol of which `defect` is no part any more; `None` if it never was.
+    /// Returns the oldest version in which `defect` is no longer inherent; `None` if it never was.
     pub fn oldest_without(defect: Defect) -> Option<Self> {
         Self::PARTS.into_iter().find(|(_, part)| *part == defect).map(|(since, _)| since)
     }
 
-    /// The newest protocol whose rules `defect` needs; `None` if it can come about under any.
+    /// Returns the newest version under which `defect` can occur; `None` if it can under any.
     pub fn needed_by(defect: Defect) -> Option<Self> {
         defect.facts().protocol.and_then(|text| Self::parse(text).ok())
     }
 
-    /// The newest protocol under which all of `defects` can come about.
+    /// Returns the newest version under which all of `defects` can occur.
     pub fn newest_with(defects: Defects) -> Self {
         defects.iter().filter_map(Self::needed_by).min().unwrap_or(Self::LATEST)
     }
 
-    /// Since when what was a defect is no part of the protocol.
+    /// Each protocol flaw, with the version that removed it.
     const PARTS: [(Self, Defect); 3] = [
         (Self::KIP_101, Defect::HwTruncation),
         (Self::KIP_279, Defect::EpochQueryTooCoarse),
@@ -129,7 +132,8 @@ impl ProtocolVersion {
 }
 
 impl OptionValue for ProtocolVersion {
-    /// `2.7`, `2.7.1` and `2.7-IV2` as `MetadataVersion.fromVersionString` reads them: without a change the last one is meant.
+    /// Parses `2.7`, `2.7.1` or `2.7-IV2` as `MetadataVersion.fromVersionString` does. Without `-IVn` it means the last
+    /// revision.
     fn parse(text: &str) -> Result<Self, String> {
         let text = text.trim();
         let (release, change) =
@@ -161,7 +165,7 @@ impl std::fmt::Display for ProtocolVersion {
     }
 }
 
-/// Whether what follows a release is the number of a bug fix release, such as `.1`.
+/// Returns whether `rest` is a patch number, such as `.1`.
 fn is_patch(rest: &str) -> bool {
     rest.strip_prefix('.').is_some_and(|number| !number.is_empty() && number.bytes().all(|b| b.is_ascii_digit()))
 }
@@ -214,7 +218,7 @@ fn an_old_protocol_brings_the_defects_that_are_part_of_it() {
 }
 
 #[test]
-fn the_protocol_that_a_defect_needs_is_one() {
+fn the_protocol_that_a_defect_needs_is_a_valid_version() {
     for defect in Defect::ALL {
         let needed = ProtocolVersion::needed_by(*defect);
         assert_eq!(needed.is_some(), defect.facts().protocol.is_some(), "{defect}: no such protocol");

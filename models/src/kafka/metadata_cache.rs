@@ -1,4 +1,4 @@
-//! `ZkMetadataCache`: what a broker knows of the cluster, from UpdateMetadata requests alone.
+//! `ZkMetadataCache`: a broker's view of the cluster, built only from UpdateMetadata requests.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};
@@ -8,7 +8,7 @@ use super::by_partition::ByPartition;
 use super::protocol::{ErrorCode, MetadataResponse, PartitionLeadership, PartitionMetadata, UpdateMetadataRequest};
 use crate::id::{BrokerId, Topic, TopicPartition};
 
-/// A broker's view of the cluster. It may be stale for as long as the broker hears of no controller.
+/// A broker's view of the cluster. It stays stale for as long as no controller reaches the broker.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct MetadataCache {
     controller: Option<BrokerId>,
@@ -19,20 +19,20 @@ pub struct MetadataCache {
     broker_epochs: BTreeMap<BrokerId, i64>,
 }
 
-/// Live brokers in controlled shutdown. ZooKeeper mode tells of none.
+/// Live brokers in controlled shutdown. Always empty in ZooKeeper mode.
 #[derive(Clone, Debug, Default)]
 struct Leaving(BTreeSet<BrokerId>);
 
 impl Hash for Leaving {
-    /// Without the number of them: none is as if they could not be told of.
+    /// Omits the length, so that an empty set does not affect fingerprints.
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.0.iter().for_each(|broker| broker.hash(state));
     }
 }
 
 impl MetadataCache {
-    /// Takes an UpdateMetadata request whose epochs have been checked: controller and live brokers are replaced,
-    /// partitions are merged. Returns whether other brokers are alive than before.
+    /// Applies an UpdateMetadata request whose epochs have been checked: replaces the controller and live brokers, and
+    /// merges the partitions. Returns whether the live brokers changed.
     pub fn update(&mut self, request: &UpdateMetadataRequest) -> bool {
         self.controller = Some(request.controller);
         let before = std::mem::replace(&mut self.live, request.live_brokers.iter().copied().collect());
@@ -42,8 +42,8 @@ impl MetadataCache {
         self.live != before
     }
 
-    /// Whether a later request has been taken already: this one tells an older state of a partition than is known. It came over an
-    /// earlier connection, which the controller has closed, but whose kernel went on delivering.
+    /// Returns whether the request has an older state of some partition than the cache. That happens when the kernel
+    /// delivers it late, on a connection that the controller has already closed.
     pub fn is_overtaken(&self, request: &UpdateMetadataRequest) -> bool {
         request.partitions.iter().any(|told| {
             self.partitions.get(told.partition).is_some_and(|known| {
@@ -65,7 +65,7 @@ impl MetadataCache {
         self.live.contains(&broker)
     }
 
-    /// Which live brokers are about to stop (`isBrokerShuttingDown`).
+    /// Sets the live brokers that are in controlled shutdown (`isBrokerShuttingDown`).
     pub fn set_leaving(&mut self, leaving: impl IntoIterator<Item = BrokerId>) {
         self.leaving = Leaving(leaving.into_iter().collect());
     }
@@ -100,8 +100,8 @@ impl MetadataCache {
         self.partitions.get(partition)
     }
 
-    /// The answer to a client's metadata request (`KafkaApis.handleTopicMetadataRequest`): a leader that is not alive is
-    /// reported as not available.
+    /// Builds the response to a client's metadata request (`KafkaApis.handleTopicMetadataRequest`). A leader that is
+    /// not alive is reported as unavailable.
     pub fn respond(&self, topics: Option<&[Topic]>) -> Arc<MetadataResponse> {
         let describe = |leadership: &PartitionLeadership| {
             let leader = leadership.state.leader.filter(|leader| self.is_alive(*leader));
@@ -136,7 +136,7 @@ impl MetadataCache {
 }
 
 #[test]
-fn who_is_about_to_stop_is_alive_and_joins_no_isr() {
+fn a_broker_in_controlled_shutdown_is_alive_and_joins_no_isr() {
     let mut cache = MetadataCache { live: (1..=3).map(BrokerId).collect(), ..MetadataCache::default() };
     let may_join =
         |cache: &MetadataCache| (1..=4).map(BrokerId).filter(|id| cache.may_join_isr(*id)).collect::<Vec<_>>();

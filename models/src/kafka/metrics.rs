@@ -1,7 +1,7 @@
-//! What a broker's JVM tells of itself over JMX, under the real names: what this process believes, not the truth.
+//! A broker's JMX metrics, under their real names. They show the process's own view, which may be wrong.
 //!
-//! A metric that has not been observed since the start of its process is 0. A process that is down shows none, a paused one
-//! its last values to nobody.
+//! A metric is 0 until it is first observed after its process starts. A process that is down has no metrics; a paused
+//! one keeps its last values, but cannot be scraped.
 
 use std::collections::BTreeMap;
 
@@ -11,12 +11,12 @@ use crate::observation::Observation;
 use crate::time::Span;
 use crate::world::Ctx;
 
-/// How the values of several brokers are put together on a dashboard.
+/// Aggregation of a metric across brokers on a dashboard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Together {
-    /// They are added.
+    /// The sum.
     Sum,
-    /// The greatest counts.
+    /// The maximum.
     Max,
 }
 
@@ -27,7 +27,7 @@ macro_rules! metrics {
         pub enum Metric { $($(#[$doc])+ $name,)* }
 
         impl Metric {
-            /// All of them with their names.
+            /// All metrics with their names.
             pub const WORDS: &'static [(&'static str, Self)] = &[$((stringify!($name), Self::$name)),*];
 
             /// The `name` of its MBean.
@@ -40,7 +40,7 @@ macro_rules! metrics {
                 match self { $(Self::$name => $mbean,)* }
             }
 
-            /// How the values of several brokers are put together.
+            /// Returns how the metric is aggregated across brokers.
             pub const fn together(self) -> Together {
                 match self { $(Self::$name => Together::$together,)* }
             }
@@ -49,10 +49,10 @@ macro_rules! metrics {
 }
 
 metrics! {
-    /// 1 iff `activeControllerId` is the own id, read live.
+    /// 1 if `activeControllerId` is this broker's id, otherwise 0. Read live.
     ActiveControllerCount = "kafka.controller:type=KafkaController", Sum;
-    /// Partitions in state OfflinePartition; as every gauge of the controller but the first 0 where it is not active, and
-    /// refreshed only at the end of an event.
+    /// Partitions in state OfflinePartition. Like every controller gauge except ActiveControllerCount, it is 0 on an
+    /// inactive controller and is refreshed only at the end of an event.
     OfflinePartitionsCount = "kafka.controller:type=KafkaController", Sum;
     /// Partitions that are not led by the first replica of their assignment.
     PreferredReplicaImbalanceCount = "kafka.controller:type=KafkaController", Sum;
@@ -60,19 +60,19 @@ metrics! {
     GlobalTopicCount = "kafka.controller:type=KafkaController", Max;
     /// Partitions.
     GlobalPartitionCount = "kafka.controller:type=KafkaController", Max;
-    /// Live brokers, those that shut down included.
+    /// Live brokers, including those in controlled shutdown.
     ActiveBrokerCount = "kafka.controller:type=KafkaController", Max;
     /// `ControllerState.value` of the event in progress, 0 without one. Observed when the event thread blocks or falls idle.
     ControllerState = "kafka.controller:type=KafkaController", Max;
-    /// Events that wait. Observed when the event thread blocks or falls idle.
+    /// Queued events. Observed when the event thread blocks or becomes idle.
     EventQueueSize = "kafka.controller:type=ControllerEventManager", Max;
-    /// Time that events waited; a blocked thread gives no samples.
+    /// Time that events spent queued. A blocked thread produces no samples.
     EventQueueTimeMs = "kafka.controller:type=ControllerEventManager", Max;
     /// Control requests that have not been taken by their send thread.
     TotalQueueSize = "kafka.controller:type=ControllerChannelManager", Sum;
-    /// Time of every change of the brokers, whether anybody was elected or not; other elections are not in it.
+    /// Duration of every broker change event, whether or not it elected a leader. Other elections are not included.
     LeaderElectionRateAndTimeMs = "kafka.controller:type=ControllerStats", Sum;
-    /// Time of every election, resignation and expiry of a controller.
+    /// Duration of every controller election, resignation and expiry event.
     ControllerChangeRateAndTimeMs = "kafka.controller:type=ControllerStats", Sum;
     /// Leaders chosen outside the ISR, whether their election is stored or not.
     UncleanLeaderElectionsPerSec = "kafka.controller:type=ControllerStats", Sum;
@@ -88,15 +88,15 @@ metrics! {
     UnderMinIsrPartitionCount = "kafka.server:type=ReplicaManager", Sum;
     /// Led partitions whose committed ISR has just `min.insync.replicas` members.
     AtMinIsrPartitionCount = "kafka.server:type=ReplicaManager", Sum;
-    /// Shrinks that were answered with success.
+    /// Successful ISR shrinks.
     IsrShrinksPerSec = "kafka.server:type=ReplicaManager", Sum;
-    /// Expansions that were answered with success.
+    /// Successful ISR expansions.
     IsrExpandsPerSec = "kafka.server:type=ReplicaManager", Sum;
-    /// Refused and ignored answers to ISR changes; requests without an answer are not in it.
+    /// Rejected or ignored ISR change responses. Unanswered requests are not counted.
     FailedIsrUpdatesPerSec = "kafka.server:type=ReplicaManager", Sum;
-    /// The largest distance from a leader's high watermark, in records, as of the last answer of each leader.
+    /// Maximum lag behind a leader's high watermark, in records, as of each leader's last response.
     MaxLag = "kafka.server:type=ReplicaFetcherManager", Max;
-    /// Partitions that a fetcher has given up.
+    /// Partitions that a fetcher has marked as failed.
     FailedPartitionsCount = "kafka.server:type=ReplicaFetcherManager", Sum;
     /// `BrokerState.value`: 1 starting, 2 recovering, 3 running.
     BrokerState = "kafka.server:type=KafkaServer", Max;
@@ -106,7 +106,7 @@ metrics! {
     ZooKeeperDisconnectsPerSec = "kafka.server:type=SessionExpireListener", Sum;
     /// Confirmed connections to ZooKeeper.
     ZooKeeperSyncConnectsPerSec = "kafka.server:type=SessionExpireListener", Sum;
-    /// Expired sessions, counted when a server of a quorum says so.
+    /// Expired sessions, counted when a server in a quorum reports the expiry.
     ZooKeeperExpiresPerSec = "kafka.server:type=SessionExpireListener", Sum;
 }
 

@@ -1,4 +1,5 @@
-//! Apache Kafka 3.6 in ZooKeeper mode: broker, controller, replication, and the Java clients.
+//! Apache Kafka in ZooKeeper and KRaft mode: broker, controller, replication and the Java clients. The baseline is
+//! version 3.6.
 
 pub mod answers;
 pub mod broker;
@@ -20,27 +21,27 @@ pub(crate) mod timer_phase;
 pub mod zk_client;
 pub mod znode;
 
-/// Where each broker of the cluster listens.
+/// Listener address of each broker.
 pub type Addresses = std::sync::Arc<std::collections::BTreeMap<crate::id::BrokerId, crate::id::Address>>;
 
-/// Brokers with a rack, as their registrations say (`broker.rack`).
+/// Rack of each broker that has one (`broker.rack`).
 pub type Racks = std::sync::Arc<std::collections::BTreeMap<crate::id::BrokerId, config::Text>>;
 
 crate::numbered! {
-    /// What timers of the Kafka processes carry.
+    /// Timers of the Kafka processes.
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]
     pub enum Timer {
-        /// Of an outgoing connection.
+        /// A timer of an outgoing connection.
         Channel(channel::ChannelTimer) = 0,
-        /// Of the broker itself and its ZooKeeper wrapper.
+        /// A timer of the broker itself or its ZooKeeper client.
         Broker(broker::BrokerTimer) = 1,
-        /// Of the controller.
+        /// A timer of the controller.
         Controller(controller::ControllerTimer) = 2,
-        /// Of replicas and their fetchers.
+        /// A timer of the replica manager or its fetchers.
         Replica(replica::ReplicaTimer) = 3,
-        /// Of producers, consumers and the admin client.
+        /// A timer of a producer, consumer or admin client.
         Client(client::ClientTimer) = 4,
-        /// Of the metadata quorum.
+        /// A timer of the metadata quorum.
         Kraft(kraft::KraftTimer) = 5,
     }
 }

@@ -1,4 +1,4 @@
-//! What brokers, the controller and clients say to each other.
+//! The Kafka protocol: requests and responses between brokers, the controller and clients.
 
 use std::sync::Arc;
 
@@ -14,99 +14,100 @@ use crate::time::{Instant, Span};
 /// One message on a Kafka connection. A response carries its request's correlation id.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Frame {
-    /// Chosen by the requester, rising per connection.
+    /// Correlation id, chosen by the requester and increasing per connection.
     pub correlation: u32,
-    /// Which broker the dialler believes it speaks with, as far as it knows one (KIP-1242, there said once for each connection).
+    /// The broker that the sender means to reach, if known (KIP-1242, which sends it once per connection).
     pub meant_for: Option<BrokerId>,
-    /// Question or answer.
+    /// Request or response.
     pub body: Body,
 }
 
 crate::numbered! {
-    /// Question or answer.
+    /// Request or response.
     #[derive(Clone, Debug, PartialEq, Eq)]
     pub enum Body {
-        /// From the dialler.
+        /// Sent by the side that opened the connection.
         Request(Request) = 0,
-        /// From the acceptor.
+        /// Sent by the side that accepted the connection.
         Response(Response) = 1,
     }
 }
 
-/// Where a request came from, so that it can be answered later.
+/// Source of a request, kept so that it can be answered later.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Origin {
     /// The connection.
     pub conn: ConnId,
-    /// The request's number on it.
+    /// The request's correlation id.
     pub correlation: u32,
 }
 
 crate::numbered! {
-    /// A question. The fields follow the versions that inter-broker protocol 3.6 uses.
+    /// A request. The fields follow the versions that inter-broker protocol 3.6 uses.
     #[derive(Clone, Debug, PartialEq, Eq)]
     pub enum Request {
         /// Append records.
         Produce(ProduceRequest) = 0,
         /// Read records, as a replica or as a consumer.
         Fetch(Box<FetchRequest>) = 1,
-        /// Where does an epoch end?
+        /// Look up the end offsets of leader epochs.
         OffsetsForLeaderEpoch(Vec<EpochQuery>) = 2,
-        /// Where does a log begin or end?
+        /// Look up log start or end offsets.
         ListOffsets(Vec<OffsetQuery>) = 3,
-        /// Who leads?
+        /// Get the live brokers and partition leaders.
         Metadata {
-            /// The topics asked for; `None` is "all".
+            /// The requested topics; `None` means all.
             topics: Option<Vec<Topic>>,
-            /// Whether topics that do not exist may be created, if the broker does such things.
+            /// Whether missing topics may be created, if the broker has auto-creation enabled.
             allow_auto_topic_creation: bool,
         } = 4,
-        /// Give me a producer id.
+        /// Allocate a producer id.
         InitProducerId = 5,
-        /// Of a consumer group, to its coordinator or in search of it.
+        /// A consumer group request, including FindCoordinator.
         Group(Box<GroupRequest>) = 6,
         /// Create topics; answered by the controller.
         CreateTopics {
             /// Topic, partitions, replication factor.
             topics: Vec<(Topic, u16, u16)>,
-            /// How long the client will wait.
+            /// The client's timeout.
             timeout: Span,
         } = 7,
-        /// Controller to broker: these are your partitions and their leaders.
+        /// Controller to broker: the leader and ISR of the broker's partitions.
         LeaderAndIsr(Arc<LeaderAndIsrRequest>) = 8,
-        /// Controller to broker: this is the cluster.
+        /// Controller to broker: the live brokers and partition states.
         UpdateMetadata(Arc<UpdateMetadataRequest>) = 9,
         /// Controller to broker: stop following.
         StopReplica(Arc<StopReplicaRequest>) = 10,
         /// Leader to controller: change these ISRs.
         AlterPartition(Arc<AlterPartitionRequest>) = 11,
-        /// Broker to controller: I am about to stop, move what I lead.
+        /// Broker to controller: move the broker's leaderships away before it stops.
         ControlledShutdown {
-            /// Who asks.
+            /// The requesting broker.
             broker: BrokerId,
             /// Its broker epoch.
             broker_epoch: i64,
         } = 12,
-        /// Broker to controller: a block of producer ids.
+        /// Broker to controller: allocate a block of producer ids.
         AllocateProducerIds {
-            /// Who asks.
+            /// The requesting broker.
             broker: BrokerId,
             /// Its broker epoch.
             broker_epoch: i64,
         } = 13,
-        /// To a node of the metadata quorum.
+        /// A request to a node of the metadata quorum.
         Raft(Box<RaftRequest>) = 14,
-        /// Broker to controller, in KRaft mode: I am here.
+        /// Broker to controller, in KRaft mode: register the broker.
         BrokerRegistration(BrokerRegistration) = 15,
-        /// Broker to controller, in KRaft mode: I live.
+        /// Broker to controller, in KRaft mode: keep the broker's session alive.
         BrokerHeartbeat(BrokerHeartbeat) = 16,
-        /// Which requests do you understand? The first one on a connection of a client, and on one to a controller.
+        /// Get the supported API versions. It is the first request on a client's connection, and on a connection to a
+        /// controller.
         ApiVersions = 17,
     }
 }
 
 crate::numbered! {
-    /// An answer.
+    /// A response.
     #[derive(Clone, Debug, PartialEq, Eq)]
     pub enum Response {
         /// To [`Request::Produce`].
@@ -127,19 +128,19 @@ crate::numbered! {
         CreateTopics(Vec<(Topic, ErrorCode)>) = 7,
         /// To [`Request::LeaderAndIsr`].
         LeaderAndIsr {
-            /// For the whole request.
+            /// Top-level error.
             error: ErrorCode,
             /// Per partition.
             partitions: Vec<(TopicPartition, ErrorCode)>,
         } = 8,
         /// To [`Request::UpdateMetadata`].
         UpdateMetadata {
-            /// For the whole request.
+            /// Top-level error.
             error: ErrorCode,
         } = 9,
         /// To [`Request::StopReplica`].
         StopReplica {
-            /// For the whole request.
+            /// Top-level error.
             error: ErrorCode,
             /// Per partition.
             partitions: Vec<(TopicPartition, ErrorCode)>,
@@ -156,7 +157,7 @@ crate::numbered! {
         BrokerRegistration(Result<i64, ErrorCode>) = 15,
         /// To [`Request::BrokerHeartbeat`].
         BrokerHeartbeat(Result<HeartbeatAnswer, ErrorCode>) = 16,
-        /// To [`Request::ApiVersions`]. All processes of a cluster understand one another, so only its coming matters.
+        /// To [`Request::ApiVersions`]. All modelled processes are compatible, so only its arrival matters.
         ApiVersions = 17,
     }
 }
@@ -217,11 +218,11 @@ pub struct RecordBatch {
     pub base_offset: u64,
     /// Epoch of the leader that appended it; -1 until then.
     pub leader_epoch: i32,
-    /// The idempotent producer's mark.
+    /// Producer id, epoch and sequence, if the producer is idempotent.
     pub producer: Option<ProducerMark>,
-    /// The records' identities, shared with the observations that name them.
+    /// Ids of the records, shared with the observations that refer to them.
     pub values: Arc<[ValueId]>,
-    /// What the records say, one for each value; in the brokers' own topics only.
+    /// Record contents, one per value; only in internal topics.
     pub content: Option<Arc<[CoordinatorRecord]>>,
     /// Bytes of all records with the batch header.
     pub size: u32,
@@ -236,7 +237,7 @@ impl RecordBatch {
     }
 }
 
-/// How an idempotent producer numbers its batches.
+/// Producer id, epoch and base sequence of an idempotent batch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct ProducerMark {
     /// The producer's id.
@@ -250,15 +251,15 @@ pub struct ProducerMark {
 /// See [`Request::Produce`]. At most one batch per partition.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ProduceRequest {
-    /// When to answer.
+    /// The required acknowledgements.
     pub acks: Acks,
-    /// How long the broker may wait for replicas.
+    /// Maximum time that the broker waits for replication.
     pub timeout: Span,
-    /// What to append.
+    /// The batches to append.
     pub batches: Vec<(TopicPartition, Arc<RecordBatch>)>,
 }
 
-/// What came of one partition of a produce request.
+/// Result for one partition of a produce request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct ProduceResult {
     /// The partition.
@@ -287,15 +288,15 @@ pub struct FetchRequest {
     pub replica: Option<BrokerId>,
     /// The follower's broker epoch, in KRaft mode (KIP-903).
     pub replica_epoch: Option<i64>,
-    /// How long to wait for `min_bytes`.
+    /// Maximum wait for `min_bytes`.
     pub max_wait: Span,
-    /// How much to wait for.
+    /// Minimum response size to wait for.
     pub min_bytes: u32,
-    /// Most bytes of the answer; one batch goes out in any case.
+    /// Maximum response size. The first batch is returned even if it is larger.
     pub max_bytes: u32,
     /// The incremental session (KIP-227).
     pub session: FetchSession,
-    /// Where a consumer stands (`client.rack`, KIP-392).
+    /// The consumer's rack (`client.rack`, KIP-392).
     pub rack: Option<Text>,
     /// Partitions that are new to the session or whose position changed.
     pub partitions: Vec<FetchPartition>,
@@ -318,7 +319,7 @@ pub struct FetchSession {
 pub struct FetchPartition {
     /// The partition.
     pub partition: TopicPartition,
-    /// The leader epoch that the fetcher believes in (KIP-320).
+    /// The fetcher's current leader epoch (KIP-320).
     pub current_leader_epoch: Option<i32>,
     /// The first offset wanted.
     pub fetch_offset: u64,
@@ -326,22 +327,22 @@ pub struct FetchPartition {
     pub last_fetched_epoch: Option<i32>,
     /// The follower's log start.
     pub log_start_offset: u64,
-    /// Most bytes of this partition.
+    /// Maximum bytes for this partition.
     pub max_bytes: u32,
 }
 
 /// See [`Response::Fetch`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct FetchResponse {
-    /// For the whole request.
+    /// Top-level error.
     pub error: ErrorCode,
     /// The session's id.
     pub session: u32,
-    /// Per partition; in an incremental session those with news only.
+    /// Results per partition; in an incremental session, only those with changes.
     pub partitions: Vec<FetchedPartition>,
 }
 
-/// One partition of a fetch's answer.
+/// One partition of a fetch response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct FetchedPartition {
     /// The partition.
@@ -352,7 +353,8 @@ pub struct FetchedPartition {
     pub high_watermark: u64,
     /// The leader's log start.
     pub log_start_offset: u64,
-    /// Set if the follower's log parts from the leader's: the leader's largest epoch not above the follower's, and its end.
+    /// Set if the follower's log diverges from the leader's: the leader's largest epoch not above the follower's, and
+    /// its end offset.
     pub diverging_epoch: Option<EpochEnd>,
     /// The follower that a consumer is to read from instead; there are no records then.
     pub preferred_read_replica: Option<BrokerId>,
@@ -379,7 +381,7 @@ pub struct EpochEnd {
 pub struct EpochQuery {
     /// The partition.
     pub partition: TopicPartition,
-    /// The leader epoch that the asker believes in.
+    /// The requester's current leader epoch.
     pub current_leader_epoch: Option<i32>,
     /// The epoch whose end is asked for.
     pub leader_epoch: i32,
@@ -401,15 +403,15 @@ pub struct EpochAnswer {
 pub struct OffsetQuery {
     /// The partition.
     pub partition: TopicPartition,
-    /// The leader epoch that the asker believes in.
+    /// The requester's current leader epoch.
     pub current_leader_epoch: Option<i32>,
-    /// Which end of the log.
+    /// The offset to look up.
     pub at: OffsetSpec,
-    /// Asked by a follower: answer with the log end instead of the high watermark.
+    /// The requesting follower, which gets the log end instead of the high watermark.
     pub replica: Option<BrokerId>,
 }
 
-/// Which end of the log.
+/// Target of a ListOffsets query.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum OffsetSpec {
     /// The log's start.
@@ -444,7 +446,7 @@ pub struct MetadataResponse {
     pub unknown_topics: Vec<Topic>,
 }
 
-/// What a broker tells clients of a partition.
+/// A partition's entry in a metadata response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct PartitionMetadata {
     /// The partition.
@@ -457,7 +459,7 @@ pub struct PartitionMetadata {
     pub leader_epoch: i32,
 }
 
-/// A partition's leadership, as it stands in its state znode.
+/// A partition's leader and ISR, as stored in its state znode.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct LeaderAndIsr {
     /// The leader; `None` is -1.
@@ -473,7 +475,7 @@ pub struct LeaderAndIsr {
 }
 
 impl LeaderAndIsr {
-    /// The state for an observation.
+    /// Converts the state for use in an observation.
     pub fn seen_as(&self, partition: TopicPartition) -> ServedState {
         let Self { leader, leader_epoch, ref isr, partition_epoch, .. } = *self;
         ServedState { partition, leader, leader_epoch, isr: Arc::clone(isr), partition_epoch }
@@ -541,7 +543,7 @@ pub struct StopReplicaRequest {
 /// See [`Request::AlterPartition`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct AlterPartitionRequest {
-    /// The asking leader.
+    /// The requesting leader.
     pub broker: BrokerId,
     /// Its broker epoch.
     pub broker_epoch: i64,
@@ -556,7 +558,7 @@ pub struct AlterPartitionItem {
     pub partition: TopicPartition,
     /// The leader's epoch.
     pub leader_epoch: i32,
-    /// The ISR wished for.
+    /// The proposed ISR.
     pub new_isr: Arc<[BrokerId]>,
     /// The broker epoch with which each follower in `new_isr` last fetched, in KRaft mode (KIP-903).
     pub broker_epochs: Vec<(BrokerId, i64)>,
@@ -569,24 +571,24 @@ pub struct AlterPartitionItem {
 /// See [`Response::AlterPartition`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct AlterPartitionResponse {
-    /// For the whole request.
+    /// Top-level error.
     pub error: ErrorCode,
     /// Per partition, the new state or an error.
     pub partitions: Vec<(TopicPartition, Result<LeaderAndIsr, ErrorCode>)>,
 }
 
 impl Frame {
-    /// A question to whoever accepts the connection.
+    /// Creates a request that does not name its target broker.
     pub fn request(correlation: u32, request: Request) -> Self {
         Self { correlation, meant_for: None, body: Body::Request(request) }
     }
 
-    /// The answer to the question with this number.
+    /// Creates the response to the request with this correlation id.
     pub fn response(correlation: u32, response: Response) -> Self {
         Self { correlation, meant_for: None, body: Body::Response(response) }
     }
 
-    /// Bytes on the wire, roughly: headers, then the fields of the real encoding.
+    /// Returns the approximate size on the wire: headers plus the fields of the real encoding.
     pub fn wire_size(&self) -> u32 {
         let batches = |batches: &[Arc<RecordBatch>]| batches.iter().map(|b| b.size).sum::<u32>();
         let body = match &self.body {

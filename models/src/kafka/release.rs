@@ -1,4 +1,4 @@
-//! Releases of Kafka that run in ZooKeeper mode, with the defaults of their time.
+//! Kafka versions that run in ZooKeeper mode, and their default configurations.
 
 use std::fmt;
 
@@ -23,12 +23,14 @@ const RELEASES: &[&str] = &[
 /// First release with KAFKA-15583, which `Partition` implements for both modes.
 pub const STRICT_MIN_ISR: &str = "3.7.0";
 
-/// Before KIP-601 only the kernel ended an attempt to connect, after two minutes. This is the longest time that the options can have.
+/// Before KIP-601 only the kernel timed out a connection attempt, after two minutes. This is the largest value that the
+/// properties allow.
 const KERNELS: &str = "3600000";
 
-/// `KafkaConfig.Defaults` of each release, and `LogManager` for ids of producers, which lived as long as transactional ids did.
+/// Earlier `KafkaConfig.Defaults`, plus the `LogManager` expiry of producer ids, which used to match that of
+/// transactional ids.
 const BROKER: &[ChangedDefault] = &[
-    // Before KAFKA-5642 whoever asked ZooKeeper waited for the answer.
+    // Before KAFKA-5642, ZooKeeper requests were synchronous.
     ("1.1.0", "zookeeper.max.in.flight.requests", "1"),
     ("2.3.0", "group.max.session.timeout.ms", "300000"),
     // KIP-537.
@@ -53,14 +55,14 @@ const PRODUCER: &[ChangedDefault] = &[
 /// `ConsumerConfig` of each release.
 const CONSUMER: &[ChangedDefault] = &[
     ("2.0.0", "request.timeout.ms", "305000"),
-    // Before KIP-266 a synchronous commit was tried for ever; this is the longest time that the option can have.
+    // Before KIP-266 a synchronous commit was retried forever; this is the largest value that the property allows.
     ("2.0.0", "default.api.timeout.ms", "3600000"),
     ("2.7.0", "socket.connection.setup.timeout.ms", KERNELS),
     ("2.7.0", "socket.connection.setup.timeout.max.ms", KERNELS),
     ("3.0.0", "session.timeout.ms", "10000"),
 ];
 
-/// Defaults of clients newer than those that the models begin with: since which release, the option, the default.
+/// Client defaults introduced after the baseline version: first version, property, default.
 const NEWER_CLIENTS: &[(&str, &str, &str)] = &[
     // KIP-580.
     ("3.7.0", "retry.backoff.max.ms", "1000"),
@@ -71,14 +73,14 @@ const NEWER_CLIENTS: &[(&str, &str, &str)] = &[
     ("4.0.0", "metadata.recovery.strategy", "rebootstrap"),
 ];
 
-/// Sets what has become the default of clients up to this release.
+/// Applies the client defaults introduced up to `release`.
 pub(super) fn renew_client(release: Release, mut set: impl FnMut(&str, &str) -> Result<(), OptionError>) {
     for (_, option, default) in NEWER_CLIENTS.iter().filter(|(since, ..)| release.has(since)) {
         set(option, default).expect("a default is valid");
     }
 }
 
-/// The release of ZooKeeper that comes with Kafka from that release on, from `gradle/dependencies.gradle` of each.
+/// The ZooKeeper version bundled with each Kafka version onwards, from its `gradle/dependencies.gradle`.
 const ZOOKEEPER: &[(&str, &str)] = &[
     ("0.11.0.0", "3.4.10"),
     ("2.0.0", "3.4.13"),
@@ -98,7 +100,7 @@ const ZOOKEEPER: &[(&str, &str)] = &[
     ("3.7.1", "3.8.4"),
 ];
 
-/// What the model does not know of some releases.
+/// Known differences between the model and some versions.
 pub(super) const GAPS: &[Gap] = &[
     Gap::Before(
         "2.1.0",
@@ -108,7 +110,7 @@ pub(super) const GAPS: &[Gap] = &[
     Gap::Since("4.0.0", "a client accepts older leader epochs after a rebootstrap (KIP-1102)"),
 ];
 
-/// The same for behaviour that only consumer groups meet.
+/// Known differences that affect only consumer groups.
 pub(super) const GROUP_GAPS: &[Gap] = &[
     Gap::Since("3.7.0", "group members retry with exponential backoff (KIP-580)"),
     Gap::Since("4.0.0", "the group coordinator batches its writes, and joins and loads wait for them (KIP-848)"),
@@ -119,30 +121,31 @@ pub(super) const GROUP_GAPS: &[Gap] = &[
 pub struct KafkaRelease(Release);
 
 impl KafkaRelease {
-    /// The release of that name; `2.8` is the last one of its line.
+    /// Parses a version. `2.8` means the last patch release of that line.
     ///
     /// # Errors
-    /// A phrase that says what would be valid.
+    ///
+    /// A phrase that describes the valid values.
     pub fn parse(text: &str) -> Result<Self, String> {
         Release::find(RELEASES, text)
             .map(Self)
             .ok_or_else(|| "a release of Kafka from 0.11.0 to 3.9, such as 2.8 or 2.8.1".to_owned())
     }
 
-    /// The last release whose brokers speak this protocol among themselves unless told otherwise; of protocols older than any
-    /// release that is known, the oldest release.
+    /// Returns the last version whose default inter-broker protocol is at most `protocol`, or the oldest version if
+    /// there is none.
     pub fn of_protocol(protocol: ProtocolVersion) -> Self {
         let speaks = |release: &Self| release.protocol() <= protocol;
         let mut releases = RELEASES.iter().filter_map(|name| Release::parse(name)).map(Self);
         releases.clone().rfind(speaks).or(releases.next()).expect("releases are listed")
     }
 
-    /// The protocol that its brokers speak among themselves unless told otherwise.
+    /// Returns this version's default inter-broker protocol.
     pub fn protocol(self) -> ProtocolVersion {
         ProtocolVersion::parse(&self.to_string()).expect("every release has a protocol")
     }
 
-    /// Whether it has what came with `first`; see [`Release::has`].
+    /// Returns whether this version includes the changes of `first`; see [`Release::has`].
     pub fn has(self, first: &str) -> bool {
         self.0.has(first)
     }
@@ -153,13 +156,13 @@ impl KafkaRelease {
         self.0.has(STRICT_MIN_ISR)
     }
 
-    /// The known defects that it has.
+    /// Returns this version's known bugs.
     pub fn defects(self) -> Defects {
         let known = Defects::of_release(System::Kafka, self.0);
         known.iter().filter(|defect| !OF_KRAFT.contains(defect)).collect()
     }
 
-    /// The release of ZooKeeper that comes with it, and with distributions that are built upon it.
+    /// Returns the ZooKeeper version bundled with this version and with distributions based on it.
     pub fn zookeeper(self) -> ZooKeeperRelease {
         let shipped = ZOOKEEPER.iter().rfind(|(since, _)| Release::parse(since).is_some_and(|since| since <= self.0));
         shipped
@@ -167,31 +170,32 @@ impl KafkaRelease {
             .expect("listed from the oldest release on")
     }
 
-    /// What it does otherwise than the model, as far as that is known.
+    /// Returns the known differences between this version and the model.
     pub fn gaps(self) -> impl Iterator<Item = &'static str> {
         GAPS.iter().filter_map(move |gap| gap.of(self.0))
     }
 
-    /// Returns the differences from the model that only consumer groups meet.
+    /// Returns the known differences that affect only consumer groups.
     pub fn group_gaps(self) -> impl Iterator<Item = &'static str> {
         GROUP_GAPS.iter().filter_map(move |gap| gap.of(self.0))
     }
 
-    /// Whether a broker's option came later: its value stands for what was done without it.
+    /// Returns whether this version predates a broker property, whose value then only emulates the earlier behaviour.
     pub fn lacks(self, option: &str) -> bool {
         BROKER.iter().any(|(since, name, before)| *name == option && *before == KERNELS && !self.0.has(since))
     }
 
-    /// A broker's options with the defaults of this release.
+    /// Returns this version's default broker configuration.
     pub fn broker(self) -> BrokerConfig {
-        // The rules of protocols that have AlterPartition are all the same, and a defect may ask for older ones.
+        // All protocols with AlterPartition behave alike. Leave those unset, so that a known bug can select an older
+        // one.
         let protocol = Some(self.protocol()).filter(|protocol| !protocol.has_alter_partition());
         let mut config = BrokerConfig { inter_broker_protocol_version: protocol, ..BrokerConfig::default() };
         self.0.restore(BROKER, |name, value| config.set(name, value));
         config
     }
 
-    /// A producer's options with the defaults of this release.
+    /// Returns this version's default producer configuration.
     pub fn producer(self) -> ProducerConfig {
         let mut config = ProducerConfig::default();
         self.0.restore(PRODUCER, |name, value| config.set(name, value));
@@ -199,7 +203,7 @@ impl KafkaRelease {
         config
     }
 
-    /// A consumer's options with the defaults of this release.
+    /// Returns this version's default consumer configuration.
     pub fn consumer(self) -> ConsumerConfig {
         let mut config = ConsumerConfig::default();
         self.0.restore(CONSUMER, |name, value| config.set(name, value));

@@ -22,7 +22,7 @@ pub const FEATURE: &str = "/feature";
 pub const PRODUCER_ID_BLOCK: &str = "/latest_producer_id_block";
 /// `/isr_change_notification`.
 pub const ISR_CHANGE_NOTIFICATION: &str = "/isr_change_notification";
-/// Name of its children, before the sequence number.
+/// Name prefix of ISR change notifications, before the sequence number.
 pub const ISR_CHANGE_PREFIX: &str = "isr_change_";
 /// `/log_dir_event_notification`.
 pub const LOG_DIR_EVENT_NOTIFICATION: &str = "/log_dir_event_notification";
@@ -68,7 +68,7 @@ pub fn partition_state_path(partition: TopicPartition) -> Path {
     format!("{TOPICS}/{}/partitions/{}/state", partition.topic, partition.partition).into()
 }
 
-/// The partition whose state znode `path` is.
+/// Returns the partition of a state znode path.
 pub fn parse_partition_state_path(path: &str) -> Option<TopicPartition> {
     let rest = path.strip_prefix(TOPICS)?.strip_prefix('/')?;
     let mut parts = rest.split('/');
@@ -80,12 +80,12 @@ pub fn parse_partition_state_path(path: &str) -> Option<TopicPartition> {
     (parts.next()? == "state" && parts.next().is_none()).then_some(TopicPartition { topic, partition })
 }
 
-/// The topic whose assignment znode `path` is.
+/// Returns the topic of an assignment znode path.
 pub fn parse_topic_path(path: &str) -> Option<Topic> {
     path.strip_prefix(TOPICS)?.strip_prefix('/').and_then(Topic::parse)
 }
 
-/// The broker whose registration znode `path` is.
+/// Returns the broker of a registration znode path.
 pub fn parse_broker_path(path: &str) -> Option<BrokerId> {
     path.strip_prefix(BROKER_IDS)?.strip_prefix('/')?.parse().ok().map(BrokerId)
 }
@@ -95,7 +95,7 @@ pub fn parse_broker_path(path: &str) -> Option<BrokerId> {
 pub struct ControllerZnode {
     /// Format version, 2.
     pub version: u32,
-    /// Who is controller.
+    /// The controller's broker id.
     pub brokerid: i32,
     /// Wall clock of its election, ms.
     pub timestamp: String,
@@ -189,13 +189,13 @@ pub struct IsrChange {
 }
 
 impl IsrChangeZnode {
-    /// The znode that names these partitions.
+    /// Creates the notification for these partitions.
     pub fn new(partitions: impl IntoIterator<Item = TopicPartition>) -> Self {
         let change = |id: TopicPartition| IsrChange { topic: id.topic.to_string(), partition: id.partition };
         Self { version: 1, partitions: partitions.into_iter().map(change).collect() }
     }
 
-    /// The partitions that it names; topics that are not of the model are left out.
+    /// Returns the listed partitions, skipping topics that the model does not use.
     pub fn partitions(&self) -> impl Iterator<Item = TopicPartition> + '_ {
         let id = |change: &IsrChange| {
             Some(TopicPartition { topic: Topic::parse(&change.topic)?, partition: change.partition })
@@ -204,17 +204,17 @@ impl IsrChangeZnode {
     }
 }
 
-/// Writes a content as JSON.
+/// Encodes znode content as JSON.
 pub fn encode(content: &impl Serialize) -> Data {
     serde_json::to_string(content).expect("plain structs without maps of odd keys always serialise").into()
 }
 
-/// Reads a content; `None` if it is not JSON of that shape.
+/// Decodes znode content; `None` if it is not JSON of the expected shape.
 pub fn decode<'a, T: Deserialize<'a>>(data: &'a str) -> Option<T> {
     serde_json::from_str(data).ok()
 }
 
-/// Shares a list of broker ids.
+/// Converts raw ids into a shared list of broker ids.
 pub fn brokers(ids: &[i32]) -> Arc<[BrokerId]> {
     ids.iter().map(|id| BrokerId(*id)).collect()
 }

@@ -1,4 +1,4 @@
-//! Processes that are short of CPU: every input keeps them busy for a while, and the others wait in the inbox meanwhile.
+//! CPU starvation: each input keeps the process busy for a while, and later inputs wait in its inbox.
 
 use models::id::ProcessId;
 use models::process::{Input, Process};
@@ -9,8 +9,8 @@ use super::event::Event;
 use super::slot::RunState;
 
 impl<P: Process> Simulation<P> {
-    /// Makes every input keep a process busy for `takes`; zero gives it back all the CPU that it wants, and it reads at once
-    /// what has waited.
+    /// Sets the processing time of each input. Zero ends the starvation, and the process handles its waiting inputs
+    /// immediately.
     pub fn set_input_time(&mut self, id: ProcessId, takes: Span) {
         let slot = &mut self.slots[usize::from(id.0)];
         slot.input_takes = takes;
@@ -27,7 +27,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// An input has come for a process that is short of CPU.
+    /// Queues an input for a CPU-starved process.
     pub(super) fn enqueue(&mut self, id: ProcessId, input: Input<P::Message, P::Timer>) {
         self.slots[usize::from(id.0)].inbox.push_back(input);
         self.keep_busy(id);
@@ -40,10 +40,11 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// The time of the first input in the inbox is over: the process acts on it. Inputs that have become void take no time.
+    /// Hands the first queued input to the process once its processing time has passed. Stale inputs are dropped at no
+    /// cost.
     pub(super) fn on_served(&mut self, id: ProcessId) {
         self.slots[usize::from(id.0)].busy = None;
-        // A process that stands still reads all of it when it goes on.
+        // A paused process reads its whole inbox when it resumes.
         while self.slot(id).run == RunState::Up
             && let Some(input) = self.slots[usize::from(id.0)].inbox.pop_front()
         {

@@ -1,4 +1,4 @@
-//! What can be done to a deployment from outside, between two events. All of it takes effect at once.
+//! External control of a simulation, between two events. Every operation takes effect immediately.
 
 use models::id::{HostId, Port, ProcessId, TimerId};
 use models::observation::{DownCause, Observation};
@@ -23,7 +23,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// `kill -9` where all that the process has on disk goes with it, also that of one that is down.
+    /// Kills a process (`kill -9`) and erases its data on disk. The data is erased even if the process is already down.
     pub fn lose_disk(&mut self, id: ProcessId) {
         self.take_down(id, DownCause::DiskLost, Loss::Disk);
         let slot = &mut self.slots[usize::from(id.0)];
@@ -41,25 +41,25 @@ impl<P: Process> Simulation<P> {
         change(&mut slot.process);
     }
 
-    /// SIGTERM: the process ends when it likes. One that stands still reads the signal when it goes on.
+    /// Sends SIGTERM; the process decides when to exit. A paused process handles the signal when it resumes.
     pub fn terminate(&mut self, id: ProcessId) {
-        // Its part is told first, and passes it on.
+        // A joined part is signalled first, and passes the signal on.
         if !self.part(id).is_some_and(|part| self.is_up(part)) {
             self.deliver(id, Input::Terminate);
         }
     }
 
-    /// Tells the supervisor to leave the process down, once it is, until [`Simulation::start`].
+    /// Disables automatic restarts of the process until [`Simulation::start`].
     pub fn hold_down(&mut self, id: ProcessId) {
         self.slots[usize::from(id.0)].held_down = true;
     }
 
-    /// Lets the supervisor start a process again that runs now, when it is down.
+    /// Re-enables automatic restarts of a running process.
     pub fn release(&mut self, id: ProcessId) {
         self.slots[usize::from(id.0)].held_down = false;
     }
 
-    /// Starts a process that is down, on a host that is up. The process is no longer held down in any case.
+    /// Starts a process that is down, if its host is up. Always re-enables automatic restarts.
     pub fn start(&mut self, id: ProcessId) {
         let slot = &mut self.slots[usize::from(id.0)];
         slot.held_down = false;
@@ -79,7 +79,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// A process has been loaded and begins.
+    /// Runs a process whose start-up delay has passed.
     fn launch(&mut self, id: ProcessId) {
         let slot = &mut self.slots[usize::from(id.0)];
         if slot.run != RunState::Down || !self.hosts[usize::from(slot.host.0)].up {
@@ -94,7 +94,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Hands a process what one of its timers would carry, now. Nothing happens if it is down or stands still.
+    /// Delivers a timer payload to a process now. Does nothing if the process is down or paused.
     pub fn signal(&mut self, id: ProcessId, timer: P::Timer) {
         if self.slots[usize::from(id.0)].run == RunState::Up {
             // No timer has this id.
@@ -102,7 +102,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Stops a process in its tracks (SIGSTOP, a long garbage collection). Its kernel goes on.
+    /// Pauses a process, as SIGSTOP or a long garbage collection does. Its host's kernel keeps running.
     pub fn pause(&mut self, id: ProcessId) {
         let slot = &mut self.slots[usize::from(id.0)];
         if slot.run == RunState::Up {
@@ -111,7 +111,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Lets a paused process go on: it reads what has come meanwhile, and its late timers fire.
+    /// Resumes a paused process. It reads the inputs that arrived in the meantime, and its overdue timers fire.
     pub fn resume(&mut self, id: ProcessId) {
         let slot = &mut self.slots[usize::from(id.0)];
         if slot.run != RunState::Paused {
@@ -141,15 +141,15 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Hands a formerly paused process an input, unless what it has read before made the input void.
+    /// Delivers a queued input, unless an earlier input has made it stale.
     pub(super) fn read(&mut self, id: ProcessId, input: Input<P::Message, P::Timer>) {
-        // Of one that is short of CPU it shows when the turn of the input has come.
+        // For a CPU-starved process, staleness is checked when the input's turn comes.
         if self.slot(id).input_takes > Span::ZERO || self.stands(id, &input) {
             self.deliver(id, input);
         }
     }
 
-    /// Whether what a process has read before has not made an input void. A timer counts as read from now on.
+    /// Returns whether a queued input is still valid: its timer is set, or its connection is open. Consumes the timer.
     pub(super) fn stands(&mut self, id: ProcessId, input: &Input<P::Message, P::Timer>) -> bool {
         let slot = &mut self.slots[usize::from(id.0)];
         match input {
@@ -161,8 +161,8 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Power loss: all processes of the host are gone, and nothing answers. `loss` says what becomes of what they had written and
-    /// not fsynced: gone as far as chance has it, gone, or, with [`Loss::Memory`], written back just in time.
+    /// Cuts a host's power: its processes die and it stops responding. `loss` decides what happens to data that was not
+    /// fsynced: lost at random, lost entirely, or, with [`Loss::Memory`], written back just in time.
     pub fn crash_host(&mut self, id: HostId, loss: Loss) {
         let host = &mut self.hosts[usize::from(id.0)];
         if !host.up {
@@ -172,7 +172,7 @@ impl<P: Process> Simulation<P> {
         host.disk.power_off(self.now);
         for process in self.on_host(id) {
             let slot = &mut self.slots[usize::from(process.0)];
-            // What stands by goes on standing by.
+            // A standby process stays on standby after the reboot.
             let is_supervised = slot.starts_at_boot && slot.restart != RestartPolicy::Never;
             slot.starts_at_boot = slot.run != RunState::Down || is_supervised;
             self.take_down(process, DownCause::HostCrash, loss);
@@ -188,7 +188,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Gives a host power again. It starts the processes that ran, or that have a supervisor, unless they are held down.
+    /// Boots a host, and starts the processes that were running or are supervised, unless they are held down.
     pub fn boot_host(&mut self, id: HostId) {
         let host = &mut self.hosts[usize::from(id.0)];
         if host.up {
@@ -203,7 +203,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Puts a rule in force, for packets sent from now on.
+    /// Adds a network rule, which applies to packets sent from now on.
     pub fn add_rule(&mut self, rule: Rule) -> RuleId {
         if matches!(rule.effect, Effect::Cut | Effect::Reset | Effect::NoRoute | Effect::Above(_)) {
             self.lose_waiting_acks(&rule);
@@ -211,18 +211,18 @@ impl<P: Process> Simulation<P> {
         self.network.add_rule(rule)
     }
 
-    /// Whether packets from one host get to another as far as cuts are concerned.
+    /// Returns whether no network partition blocks packets from one host to another.
     pub fn is_open(&self, from: HostId, to: HostId) -> bool {
         self.network.is_open(from, to)
     }
 
-    /// Takes a rule out of force. Returns whether it was in force.
+    /// Removes a network rule. Returns whether it was active.
     pub fn remove_rule(&mut self, id: RuleId) -> bool {
         self.network.remove_rule(id)
     }
 
-    /// Resets every established connection between a host of `some` and one of `others`, at both ends, as a firewall does; only
-    /// those to one of `ports`, unless there is none.
+    /// Resets every established connection between a host in `some` and one in `others` at both ends, as a firewall
+    /// does. If `ports` is not empty, only connections to those ports are reset.
     pub fn reset_connections(&mut self, some: &[HostId], others: &[HostId], ports: &[Port]) {
         for index in 0..self.conns.len() {
             let Connection { ends: [a, b], port, .. } = &self.conns[index];
@@ -243,12 +243,13 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Breaks a disk in one more way.
+    /// Adds a fault to a host's disk.
     pub fn set_disk_fault(&mut self, id: HostId, fault: DiskFault) {
         self.hosts[usize::from(id.0)].disk.set_fault(fault);
     }
 
-    /// Mends a disk in one way. Requests that had stalled go to the end of its queue; those that a bound keeps waiting go on without it.
+    /// Clears one disk fault. Stalled requests move to the end of the queue, and throttled requests continue without
+    /// the limit.
     pub fn clear_disk_fault(&mut self, id: HostId, fault: DiskFault) {
         let disk = &mut self.hosts[usize::from(id.0)].disk;
         for request in disk.clear_fault(self.now, fault) {
@@ -257,7 +258,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Breaks a directory of a process that is a file system of its own, so that it fails with EIO, or mends it.
+    /// Makes one of a process's directories, a file system of its own, fail with EIO, or repairs it.
     pub fn set_dir_failing(&mut self, process: ProcessId, dir: u8, failing: bool) {
         let host = self.slot(process).host;
         let dirs = &mut self.hosts[usize::from(host.0)].disk.state.failing_dirs;
@@ -268,13 +269,13 @@ impl<P: Process> Simulation<P> {
         };
     }
 
-    /// Changes how much fits on a disk; what is on it stays. Returns what fitted before.
+    /// Sets a disk's capacity without touching its contents. Returns the previous capacity.
     pub fn set_disk_capacity(&mut self, id: HostId, capacity: u64) -> u64 {
         std::mem::replace(&mut self.hosts[usize::from(id.0)].disk.state.capacity, capacity)
     }
 
-    /// Changes how much too fast a host's clock runs, in parts per billion, from now on. Timers already set follow the
-    /// clock: none fires before its host's own clock says so. Returns the drift before.
+    /// Sets a host's clock drift in parts per billion, and returns the previous drift. Pending timers are rescheduled,
+    /// so that none fires early by the host's clock.
     pub fn set_clock_drift(&mut self, id: HostId, drift_ppb: i32) -> i32 {
         let now = self.now;
         let Self { hosts, slots, queue, .. } = self;
@@ -295,12 +296,12 @@ impl<P: Process> Simulation<P> {
         self.hosts[usize::from(id.0)].clock.jump(by_ns);
     }
 
-    /// Makes the resolver of a host answer wrongly for the name of another one. Connections in place stay.
+    /// Makes host `at` resolve the name of host `name` incorrectly. Existing connections are unaffected.
     pub fn break_name(&mut self, at: HostId, name: HostId, answer: Answer) {
         self.hosts[usize::from(at.0)].resolver.answer_wrongly(name, answer);
     }
 
-    /// Takes a wrong answer away.
+    /// Removes an incorrect DNS answer.
     pub fn mend_name(&mut self, at: HostId, name: HostId, answer: Answer) {
         self.hosts[usize::from(at.0)].resolver.mend(name, answer);
     }
@@ -328,7 +329,7 @@ impl<P: Process> Simulation<P> {
         ids.filter(|process| self.slot(*process).host == id).collect()
     }
 
-    /// Ends a life. A process that is already down can still lose what it had left in the page cache.
+    /// Ends an incarnation. A process that is already down can still lose its data in the page cache.
     pub(super) fn take_down(&mut self, id: ProcessId, cause: DownCause, loss: Loss) {
         let slot = &mut self.slots[usize::from(id.0)];
         let was_up = slot.run != RunState::Down;
@@ -364,7 +365,7 @@ impl<P: Process> Simulation<P> {
             let start = Event::Start { process: id, incarnation: slot.incarnation };
             self.queue.push(self.now + delay, start);
         }
-        // The kernel takes the process apart, thread by thread and its memory too, before it closes the sockets.
+        // The kernel tears down the process's threads and memory before it closes the sockets.
         let longest = self.hosts[usize::from(slot.host.0)].thread_delay;
         let teardown = (0..TEARDOWN_STEPS).fold(Span::ZERO, |sum, _| sum + slot.random.wait(longest));
         for (_, open) in open.iter() {
@@ -378,6 +379,6 @@ impl<P: Process> Simulation<P> {
     }
 }
 
-/// How many waits for a core the end of a killed process takes. Fitted: measured peers of a killed JVM learned of it after 18 to
-/// 85 ms, and their clients 24 to 139 ms after the kill.
+/// Number of scheduling delays in the teardown of a killed process. Fitted to measurements: peers of a killed JVM
+/// noticed after 18 to 85 ms, and their clients 24 to 139 ms after the kill.
 const TEARDOWN_STEPS: u32 = 19;

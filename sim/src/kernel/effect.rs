@@ -1,4 +1,4 @@
-//! Carrying out what processes ask for.
+//! Execution of the effects that processes request.
 
 use models::id::{DiskToken, HostId, Port, ProcessId};
 use models::process::{Effect, Input, Payload, Process};
@@ -12,7 +12,7 @@ use super::event::Event;
 use super::stream::IP_UDP_HEADERS;
 
 impl<P: Process> Simulation<P> {
-    /// Returns whether the process goes on.
+    /// Executes an effect. Returns whether the process is still running.
     #[inline]
     pub(super) fn carry_out(&mut self, me: ProcessId, effect: Effect<P::Message, P::Timer>) -> bool {
         let slot = &mut self.slots[usize::from(me.0)];
@@ -91,7 +91,7 @@ impl<P: Process> Simulation<P> {
     pub(super) fn on_disk(&mut self, host: HostId, round: u32) {
         let disk = &mut self.hosts[usize::from(host.0)].disk;
         let Some(request) = disk.next_done(round) else { return };
-        // The process that asked is gone; its successor numbers its requests anew.
+        // The requesting incarnation is gone, and its successor reuses the token numbers.
         if self.slots[usize::from(request.process.0)].incarnation != request.incarnation {
             return;
         }

@@ -1,4 +1,4 @@
-//! What waits in the queue, and how much of it came to pass.
+//! The kernel's events and their counters.
 
 use models::id::{HostId, ProcessId, TimerId};
 use models::observation::Observed;
@@ -6,10 +6,10 @@ use models::observation::Observed;
 use crate::net::connection::{ConnRef, Receipt, Side};
 use crate::net::tcp::Stamp;
 
-/// An event in the queue. Small: messages wait in their connection or in the post.
+/// A queued event. It is small, because message payloads are stored in their connection or datagram slot.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Event<T> {
-    /// The supervisor starts a process, if it is still down in that life.
+    /// The supervisor starts a process, if it is still down in that incarnation.
     Start {
         process: ProcessId,
         incarnation: u32,
@@ -39,11 +39,11 @@ pub(crate) enum Event<T> {
         conn: ConnRef,
         side: Side,
     },
-    /// A process that is short of CPU is done with an input and takes the next one.
+    /// A CPU-starved process finishes one input and takes the next.
     Serve {
         process: ProcessId,
     },
-    /// The retransmission timer of the end `side` wants to be looked at.
+    /// The retransmission timer of the end `side` must be checked.
     Retransmit {
         conn: ConnRef,
         side: Side,
@@ -57,12 +57,12 @@ pub(crate) enum Packet {
     SynAck,
     /// The third packet of the handshake.
     Established,
-    /// A segment, and so many that follow it.
+    /// A segment, plus the `more` segments that follow it.
     Data {
         sequence: u32,
         more: u16,
         ack: Receipt,
-        /// When it left.
+        /// Send time.
         stamp: Stamp,
     },
     Ack {
@@ -70,23 +70,23 @@ pub(crate) enum Packet {
         news: News,
     },
     Reset,
-    /// The kernel's own word: there is no route to the peer, or no peer of that name.
+    /// A local error: there is no route to the peer, or its name does not resolve.
     NoRoute,
 }
 
-/// What an ACK says besides its number.
+/// Extra information in an ACK.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum News {
     Nothing,
-    /// This one arrived out of order.
+    /// This segment arrived out of order (SACK).
     Selective(u32),
-    /// There is no room for more.
+    /// The receive window is closed.
     WindowClosed,
-    /// There is room again.
+    /// The receive window has reopened.
     WindowOpen,
 }
 
-/// How many events were delivered, by kind.
+/// Numbers of delivered events, by kind.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct EventCounts {
     /// Processes started.
@@ -95,13 +95,13 @@ pub struct EventCounts {
     pub messages: u64,
     /// Datagrams handed to processes.
     pub datagrams: u64,
-    /// Connections opened, accepted and closed, as processes were told.
+    /// Opened, accepted and closed notifications delivered to processes.
     pub connections: u64,
     /// Timers fired.
     pub timers: u64,
     /// Disk requests ended.
     pub disk: u64,
-    /// Events taken from the queue, of every kind, those included that reach no process.
+    /// All events taken from the queue, including those that reach no process.
     pub queued: u64,
     /// Segments sent again.
     pub retransmissions: u64,
@@ -110,15 +110,15 @@ pub struct EventCounts {
 }
 
 impl EventCounts {
-    /// All inputs that processes were given.
+    /// Returns the total number of inputs delivered to processes.
     pub fn delivered(&self) -> u64 {
         self.starts + self.messages + self.datagrams + self.connections + self.timers + self.disk
     }
 }
 
-/// Sees what an operator could see, in order. Any closure over [`Observed`] will do.
+/// Receives a run's observations, in order. Implemented for any closure over [`Observed`].
 pub trait Observer {
-    /// Something was observed.
+    /// Handles one observation.
     fn observe(&mut self, observed: &Observed);
 }
 

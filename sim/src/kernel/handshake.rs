@@ -1,4 +1,4 @@
-//! How connections come about: SYN, SYN-ACK, ACK, and their retries.
+//! The TCP handshake: SYN, SYN-ACK, ACK and their retries.
 
 use models::id::{Address, ConnId, HostId, Port, ProcessId};
 use models::process::{CloseReason, Input, Process};
@@ -12,7 +12,7 @@ use super::event::{Event, Packet};
 use super::slot::{OpenConn, RunState, Slot};
 
 impl<P: Process> Simulation<P> {
-    /// A process dials.
+    /// Starts an outgoing connection.
     pub(super) fn dial(&mut self, me: ProcessId, id: ConnId, to: Address) {
         let end = |process, incarnation, id, state| {
             let host = self.slot(process).host;
@@ -59,7 +59,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// The address that was dialled is that of another host: who listens there on the port is reached, or nobody.
+    /// Points a connection at another host, where it reaches the process listening on the port, if any.
     fn redirect(&self, end: &mut End, host: HostId, port: Port) {
         let listens = |slot: &Slot<P>| slot.host == host && slot.listening.contains(&port);
         end.host = host;
@@ -85,7 +85,7 @@ impl<P: Process> Simulation<P> {
         let end = &known.ends[usize::from(side)];
         let tcp = self.hosts[usize::from(end.host.0)].tcp;
         let (limit, packet) = if end.state == EndState::SynSent {
-            // `tcp_write_timeout`: those that do not double come on top.
+            // `tcp_write_timeout`: the linear timeouts are in addition to the exponential ones.
             (tcp.syn_retries + tcp.syn_linear_timeouts, Packet::Syn)
         } else {
             (tcp.synack_retries, Packet::SynAck)

@@ -1,8 +1,8 @@
-//! The kernel: takes the earliest event, hands it to its process, carries out what the process asks for. Nothing else
-//! advances time.
+//! The simulation kernel: takes the earliest event, delivers it to its process, and executes the resulting effects.
+//! Nothing else advances time.
 //!
-//! A run is a pure function of the [`SimulationSpec`] and of what is done from outside at which times ([`control`]). A
-//! [`Simulation`] is a value: a snapshot is a clone. [`stream`] drives the connections.
+//! A run is a pure function of the [`SimulationSpec`] and of the external operations and their times ([`control`]). A
+//! [`Simulation`] is a value, so a snapshot is a clone. [`stream`] drives the connections.
 
 mod busy;
 mod control;
@@ -40,8 +40,8 @@ pub use self::spec::{HostSpec, LOOPBACK, ProcessSpec, RestartPolicy, SimulationS
 use self::trace::{Noted, What};
 pub use self::view::Unacknowledged;
 
-/// How many observations wait at most before an observer is shown them: what a run's seconds bring, so that the code of the
-/// laws is loaded once in some seconds and not at every event, and still no more than the second cache holds.
+/// Maximum number of observations buffered before they go to the observer. This is a few simulated seconds' worth, so
+/// the invariant checkers' code is not reloaded on every event, and the buffer still fits in the L2 cache.
 const SHOWN_TOGETHER: usize = 4_096;
 
 /// A deployment in virtual time.
@@ -54,29 +54,37 @@ pub struct Simulation<P: Process> {
     network: Network,
     conns: Vec<Connection<P::Message>>,
     free_conns: Vec<u32>,
-    /// Datagrams under way, and places in it that are free.
+    /// Payloads of datagrams in flight, followed by the list of free slots.
     post: Vec<Option<P::Message>>,
     free_letters: Vec<u32>,
     fingerprint: Fingerprint,
     counts: EventCounts,
-    /// What was observed and not yet shown to the observer.
+    /// Observations not yet passed to the observer.
     observed: Vec<Observed>,
-    /// What happened, if somebody wants to know it one by one.
+    /// The detailed event trace, if enabled.
     trace: Option<Vec<Noted<P::Message, P::Timer>>>,
-    /// Kept for their memory only; empty between events.
+    /// Scratch buffers, kept for their allocations; empty between events.
     effects: Vec<Effect<P::Message, P::Timer>>,
     arrivals: Vec<Body<P::Message>>,
 }
 
 impl<P: Process> Simulation<P> {
-    /// A deployment at time zero, before any process has started.
+    /// Creates a simulation at time zero, before any process has started.
     ///
     /// # Panics
-    /// If a host refers to a site or a process to a host that does not exist, or if two of them share streams of chance.
+    ///
+    /// If a host refers to a missing site or a process to a missing host, or if two hosts or two processes share an RNG
+    /// stream.
     pub fn new(spec: SimulationSpec<P>) -> Self {
         let sites: Vec<u16> = spec.hosts.iter().map(|host| host.site).collect();
-        assert!(sites.iter().all(|site| usize::from(*site) < spec.sites.node_count()), "every host stands at a site");
-        assert!(spec.processes.iter().all(|p| usize::from(p.host.0) < sites.len()), "every process has its host");
+        assert!(
+            sites.iter().all(|site| usize::from(*site) < spec.sites.node_count()),
+            "a host refers to a site that does not exist"
+        );
+        assert!(
+            spec.processes.iter().all(|p| usize::from(p.host.0) < sites.len()),
+            "a process refers to a host that does not exist"
+        );
         let hosts = spec.hosts.iter().zip(0..).map(|(host, id)| Host::new(host, spec.tcp, spec.seed, HostId(id)));
         let hosts: Vec<_> = hosts.collect();
         assert_distinct("hosts", hosts.iter().map(|host| host.stream));
@@ -110,21 +118,20 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Draws from the streams of another seed from now on. What has been drawn already stands: packets under way, timers,
-    /// clocks.
+    /// Reseeds all RNG streams. Values already generated, for packets in flight, timers and clocks, are unchanged.
     pub fn rekey(&mut self, seed: u64) {
         self.slots.iter_mut().for_each(|slot| slot.rekey(seed));
         self.hosts.iter_mut().for_each(|host| host.disk.rekey(seed, host.stream));
         self.network.rekey(seed);
     }
 
-    /// Keeps its events in another kind of queue from now on. That changes how fast it runs and nothing else.
+    /// Switches to another event queue implementation. This affects only performance.
     pub fn use_queue(&mut self, kind: QueueKind) {
         self.queue.reorder(kind);
     }
 
-    /// Runs all events up to `until`, that moment included, and shows `observer` what could be seen. It sees some events'
-    /// observations together: what it does comes to the same, and neither its code nor ours leaves the cache at every event.
+    /// Runs all events up to and including `until`, and passes their observations to `observer`. Observations are
+    /// batched for cache efficiency, which does not change the result.
     pub fn run_until(&mut self, until: Instant, observer: &mut impl Observer) {
         while let Some((at, event)) = self.queue.pop_until(until) {
             self.take(at, event);
@@ -136,7 +143,7 @@ impl<P: Process> Simulation<P> {
         self.now = self.now.max(until);
     }
 
-    /// Runs the next event, if it is due at `limit`. Returns whether there was one.
+    /// Runs the next event, if it is due by `limit`. Returns whether there was one.
     pub fn step(&mut self, limit: Instant, observer: &mut impl Observer) -> bool {
         self.show(observer);
         let Some((at, event)) = self.queue.pop_until(limit) else { return false };
@@ -145,37 +152,37 @@ impl<P: Process> Simulation<P> {
         true
     }
 
-    /// True time.
+    /// Returns the true simulated time.
     pub fn now(&self) -> Instant {
         self.now
     }
 
-    /// When the next event is due. Some events come to nothing.
+    /// Returns the time of the next event, which may turn out to have no effect.
     pub fn next_event_at(&self) -> Option<Instant> {
         self.queue.next_at()
     }
 
-    /// The rolling fingerprint of every event up to now.
+    /// Returns the rolling fingerprint of all events so far.
     pub fn fingerprint(&self) -> u64 {
         self.fingerprint.value()
     }
 
-    /// How many events were delivered.
+    /// Returns the event counters.
     pub fn events(&self) -> &EventCounts {
         &self.counts
     }
 
-    /// How many processes there are; their ids begin at 0.
+    /// Returns the number of processes. Their ids start at 0.
     pub fn process_count(&self) -> usize {
         self.slots.len()
     }
 
-    /// A process, running or not.
+    /// Returns a process, whether or not it is running.
     pub fn process(&self, id: ProcessId) -> &P {
         &self.slot(id).process
     }
 
-    /// The fingerprint of what each process remembers, by its id.
+    /// Returns the fingerprint of each process's state, indexed by process id.
     pub fn states(&self) -> Vec<u64> {
         let state = |slot: &Slot<P>| {
             let mut fingerprint = Fingerprint::default();
@@ -185,7 +192,7 @@ impl<P: Process> Simulation<P> {
         self.slots.iter().map(state).collect()
     }
 
-    /// A process, to be changed from outside. Such a change is not part of the fingerprint.
+    /// Returns a process mutably. Changes made this way are not part of the fingerprint.
     pub fn process_mut(&mut self, id: ProcessId) -> &mut P {
         &mut self.slots[usize::from(id.0)].process
     }
@@ -195,7 +202,7 @@ impl<P: Process> Simulation<P> {
         self.slot(id).run != RunState::Down
     }
 
-    /// Whether a process stands still.
+    /// Returns whether a process is paused.
     pub fn is_paused(&self, id: ProcessId) -> bool {
         self.slot(id).run == RunState::Paused
     }
@@ -205,12 +212,12 @@ impl<P: Process> Simulation<P> {
         self.hosts[usize::from(id.0)].up
     }
 
-    /// Which life of a process this is, from 1; 0 before its first start.
+    /// Returns a process's incarnation number, starting at 1; 0 before its first start.
     pub fn incarnation(&self, id: ProcessId) -> u32 {
         self.slot(id).incarnation
     }
 
-    /// Where a process runs.
+    /// Returns the host of a process.
     pub fn host_of(&self, id: ProcessId) -> HostId {
         self.slot(id).host
     }
@@ -243,7 +250,7 @@ impl<P: Process> Simulation<P> {
     fn on_timer(&mut self, process: ProcessId, id: TimerId, timer: P::Timer) {
         let slot = &mut self.slots[usize::from(process.0)];
         if slot.run == RunState::Paused || slot.input_takes > Span::ZERO {
-            // Still set until it is read: what is read before may cancel it.
+            // The timer stays set until it is read, because an earlier input may cancel it.
             if let Ok(index) = slot.timers.binary_search_by_key(&id, |(other, _)| *other) {
                 slot.timers[index].1 = None;
             }
@@ -256,7 +263,7 @@ impl<P: Process> Simulation<P> {
     }
 
     fn on_datagram(&mut self, from: ProcessId, to: ProcessId, letter: u32) {
-        let message = self.post[letter as usize].take().expect("a letter is delivered once");
+        let message = self.post[letter as usize].take().expect("a datagram is delivered only once");
         self.free_letters.push(letter);
         let slot = &mut self.slots[usize::from(to.0)];
         let host = &self.hosts[usize::from(slot.host.0)];
@@ -275,7 +282,7 @@ impl<P: Process> Simulation<P> {
         self.deliver(to, Input::Datagram { from, message });
     }
 
-    /// Hands an input to a process that is up, or leaves it for a paused one to read.
+    /// Delivers an input to a running process, or queues it for a paused one.
     fn deliver(&mut self, to: ProcessId, input: Input<P::Message, P::Timer>) {
         let slot = &mut self.slots[usize::from(to.0)];
         match slot.run {
@@ -286,7 +293,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Lets a process take an input, and carries out what it asks for.
+    /// Passes an input to a process and executes the resulting effects.
     fn handle(&mut self, me: ProcessId, input: Input<P::Message, P::Timer>) {
         self.note(me, &input);
         self.trace(me, || What::Input(input.clone()));
@@ -380,7 +387,7 @@ impl<P: Process> Simulation<P> {
         self.observed.push(observed);
     }
 
-    /// Shows `observer` what was observed since it was last asked.
+    /// Passes the buffered observations to `observer`.
     pub(crate) fn show(&mut self, observer: &mut impl Observer) {
         for observed in &self.observed {
             observer.observe(observed);

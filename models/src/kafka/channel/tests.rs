@@ -8,13 +8,13 @@ use crate::random::Random;
 use crate::testing::Harness;
 use crate::world::{In, KAFKA_PORT};
 
-/// Keeps one channel connected, and notes when it is connected and when it is not any more.
+/// Test process that keeps one channel connected, and records when it connects and disconnects.
 #[derive(Clone, Debug, Hash)]
 struct Dialler {
     channel: Option<Channel>,
     connected: Vec<Instant>,
     lost: Vec<Instant>,
-    /// Of the one who listens: whether it answers ApiVersions.
+    /// For the listener: whether it answers ApiVersions.
     answers: bool,
 }
 
@@ -56,7 +56,7 @@ impl Process for Dialler {
     }
 }
 
-/// A dialler (0) and somebody who listens (1).
+/// Creates a connecting process (0) and a listener (1).
 fn stage(limits: ChannelLimits) -> Harness<Dialler> {
     stage_of(channel(limits))
 }
@@ -70,7 +70,7 @@ fn stage_of(channel: Channel) -> Harness<Dialler> {
     Harness::new(vec![Dialler { channel: Some(channel), ..idle.clone() }, idle])
 }
 
-/// How many seconds each attempt lasted, while nothing comes through for `seconds`.
+/// Blocks the link for `seconds`, and returns the duration of each connection attempt in seconds.
 fn attempts(stage: &mut Harness<Dialler>, seconds: u64) -> Vec<u64> {
     let since = stage.now();
     stage.hold(0, 1);
@@ -124,12 +124,12 @@ fn only_failed_attempts_lengthen_the_next_one() {
 }
 
 #[test]
-fn a_client_sends_nothing_until_it_is_told_the_versions() {
+fn a_client_sends_nothing_until_api_versions_is_answered() {
     let limits = ChannelLimits { backoff: Span::from_secs(1), backoff_max: Span::from_secs(100), ..of_client() };
     let mut stage = stage_of(channel(limits).discovering_versions(Span::from_secs(30)));
     stage.run_for(Span::from_secs(130));
     assert_eq!(stage.process(0).connected, []);
-    // Each attempt takes the request's time, not the connection's, and the pauses grow: none of them has succeeded.
+    // Each attempt lasts for the request timeout, not the setup timeout, and the backoff grows because none succeeds.
     let lost: Vec<u64> = stage.process(0).lost.iter().map(|at| at.as_ms() / 100).collect();
     let expected = [300..=300, 608..=612, 924..=936, 1_256..=1_284];
     assert!(lost.len() == 4 && expected.iter().zip(&lost).all(|(range, at)| range.contains(at)), "{lost:?}");

@@ -1,4 +1,4 @@
-//! `CheckedEphemeral`: how a broker's ephemeral node comes to be, and what is done if there is one already.
+//! `CheckedEphemeral`: creation of a broker's ephemeral znode, including the case that it already exists.
 
 use std::sync::Arc;
 
@@ -7,10 +7,10 @@ use crate::defect::{Defect, Defects};
 use crate::id::{SessionId, Zxid};
 use crate::zk::protocol::{ANY_VERSION, CreateMode, Data, Op, OpResult, Path, Stat, ZkError};
 
-/// A registration under way.
+/// A registration in progress.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Registration {
-    /// By which number its result is reported.
+    /// Batch id under which the result is reported.
     pub(super) batch: ZkBatch,
     pub(super) user: ZkUser,
     step: Step,
@@ -23,24 +23,24 @@ enum Step {
     Create,
     Read,
     Delete,
-    /// Waiting for the end of another session of ours.
+    /// Waiting for another session of this broker to expire.
     Pause,
 }
 
-/// What a registration does next.
+/// Next action of a registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Next {
-    /// Sends this.
+    /// Send these operations.
     Ask(Vec<Op>),
-    /// Waits and then goes on with [`Registration::create`].
+    /// Wait, then retry with [`Registration::create`].
     Wait,
-    /// The session is over, and the registration with it; the next session will have its own.
+    /// The session has expired, which ends the registration. The next session starts its own.
     Expired,
-    /// It is over: the node's czxid, or why it failed.
+    /// Finished, with the znode's czxid or the reason for the failure.
     Done(Result<Zxid, Arc<str>>),
 }
 
-/// What the outcome depends on, besides the answers.
+/// Client state that the outcome depends on, besides the replies.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Sessions {
     /// The session of the last successful registration of this process, 0 if there was none.
@@ -55,7 +55,7 @@ impl Registration {
         Self { batch, user, step: Step::Create, path, data }
     }
 
-    /// The first step, and the one after a detour: the node comes with its content in one transaction.
+    /// Returns the first step, also used for retries: a transaction that creates the znode and sets its content.
     pub(super) fn create(&mut self) -> Vec<Op> {
         self.step = Step::Create;
         let create = Op::Create { path: self.path.clone(), data: "".into(), mode: CreateMode::Ephemeral };
@@ -63,12 +63,12 @@ impl Registration {
         vec![Op::Multi(vec![create, set])]
     }
 
-    /// Whether it pauses.
+    /// Returns whether it is waiting for another session to expire.
     pub(super) fn is_pausing(&self) -> bool {
         self.step == Step::Pause
     }
 
-    /// Takes the answer to the last step.
+    /// Handles the reply to the last step.
     pub(super) fn on_reply(&mut self, reply: &ZkReply, sessions: Sessions) -> Next {
         match self.step {
             Step::Create => match created(reply) {
@@ -93,24 +93,24 @@ impl Registration {
                 Ok(_) | Err(ZkError::NoNode) => Next::Ask(self.create()),
                 Err(error) => fatal(error),
             },
-            Step::Pause => unreachable!("nothing was asked"),
+            Step::Pause => unreachable!("a paused registration has no request in flight"),
         }
     }
 
     /// `getAfterNodeExists`, with the owner known.
     fn on_existing(&mut self, stat: &Stat, sessions: Sessions) -> Next {
-        // KAFKA-1387 (`createEphemeralPathExpectConflictHandleZKBug`): host and port in the node are this broker's own, so it
-        // must be of an earlier session, whose end is awaited, whoever owns the node.
+        // KAFKA-1387 (`createEphemeralPathExpectConflictHandleZKBug`): the znode has this broker's host and port, so it
+        // is assumed to belong to an earlier session, and the broker waits for it to expire regardless of the owner.
         if sessions.defects.has(Defect::WaitForOwnEphemeral) {
             self.step = Step::Pause;
             return Next::Wait;
         }
         let owner = stat.ephemeral_owner;
         if owner == sessions.current {
-            // Ours: the answer to an earlier attempt was lost.
+            // This session owns it: the reply to an earlier attempt was lost.
             return Next::Done(Ok(stat.czxid));
         }
-        // Before KAFKA-7165 every other owner was an error, one's own earlier sessions included.
+        // Before KAFKA-7165 any other owner was an error, including the broker's own earlier sessions.
         if sessions.defects.has(Defect::RegistrationGivesUp) {
             return fatal(ZkError::NodeExists);
         }
@@ -119,9 +119,9 @@ impl Registration {
             self.step = Step::Delete;
             return Next::Ask(vec![Op::Delete { path: self.path.clone(), version: ANY_VERSION }]);
         }
-        // KAFKA-14845. Repaired rule, ours: a process that was registered before knows that its id is its own, so the
-        // owner is a session of it whose ConnectResponse was lost. Nobody keeps that session alive; its end is awaited.
-        // A fresh process cannot tell, and leaves it to its supervisor to try again.
+        // KAFKA-14845, with our own fix: a process that registered before knows that the id is its own, so the owner is
+        // one of its sessions whose ConnectResponse was lost. Nothing keeps that session alive, so wait for it to
+        // expire. A new process cannot know this, and exits for its supervisor to retry.
         if sessions.remembered != SessionId(0) && !sessions.defects.has(Defect::LostRegistration) {
             self.step = Step::Pause;
             return Next::Wait;
@@ -138,7 +138,7 @@ fn fatal(error: ZkError) -> Next {
     }
 }
 
-/// The czxid that the multi gave the node, or the error of the operation that failed.
+/// Returns the czxid of the znode that the multi created, or the error of the operation that failed.
 fn created(reply: &ZkReply) -> Result<Zxid, ZkError> {
     match &reply.result {
         Ok(OpResult::Multi(results)) => {

@@ -16,13 +16,13 @@ use crate::zk::client::ClientCnxnSocket;
 use crate::zk::client::scripted::{Cast, Conduct, ScriptedServer, server_address};
 use crate::zk::protocol::ClientMessage;
 
-/// A process that is nothing but a client: it makes a new handle after each expiry. A datagram makes it submit a batch or
-/// register.
+/// Test process with only a ZooKeeper client, which it reinitializes after each expiry. A datagram makes it submit a
+/// batch or register.
 #[derive(Clone, Debug)]
 struct User {
     zk: KafkaZkClient,
     notices: Vec<ZkNotice>,
-    /// Whether it asks once more when it is told of the expiry, before there is a new handle.
+    /// Whether it submits another request on learning of the expiry, before there is a new handle.
     goes_on: bool,
 }
 
@@ -113,7 +113,8 @@ impl Stage {
         self.0.process(USER).subject().zk.session()
     }
 
-    /// The client loses its session and gets another one, while `meanwhile` happens to the tree. Returns what it hears.
+    /// Expires the client's session and lets it get a new one, while `meanwhile` changes the tree. Returns the client's
+    /// responses.
     fn expire(&mut self, meanwhile: impl FnOnce(&mut ScriptedServer)) -> Vec<ZkAnswer> {
         self.server().conduct = Conduct::HangUp;
         self.batch(vec![read()]);
@@ -189,7 +190,7 @@ fn expiry_ends_batches_that_wait_for_a_connection_and_a_new_handle_serves_later_
 
 /// KAFKA-8532.
 #[test]
-fn what_is_asked_in_the_instant_of_the_expiry_may_never_be_answered() {
+fn a_request_at_the_instant_of_the_expiry_may_never_be_answered() {
     const EXPIRIES: usize = 12;
     let answered = |defects| {
         let mut stage = Stage::new(ClientCnxnSocket::Nio, defects);
@@ -205,7 +206,7 @@ fn what_is_asked_in_the_instant_of_the_expiry_may_never_be_answered() {
     assert!((EXPIRIES / 3..EXPIRIES).contains(&lucky), "{lucky} of {EXPIRIES}: it is a race");
 }
 
-/// What the broker hears of its registration within 30 s; `None` is nothing.
+/// Returns the result of the registration, or `None` if there is none within 30 s.
 fn outcome(stage: &mut Stage) -> Option<Result<i64, Arc<str>>> {
     stage.run_ms(30_000);
     let answers = stage.take_answers();
@@ -221,7 +222,7 @@ fn refused() -> Option<Result<i64, Arc<str>>> {
 }
 
 #[test]
-fn registration_of_a_fresh_process_fails_while_the_node_of_an_earlier_life_stands() {
+fn registration_of_a_fresh_process_fails_while_the_znode_of_an_earlier_incarnation_exists() {
     for defects in [Defects::NONE, Defects::NONE.with(Defect::LostRegistration)] {
         let mut stage = Stage::new(ClientCnxnSocket::Nio, defects);
         stage.server().plant(NODE, 0x77);
