@@ -88,7 +88,8 @@ pub fn onto(experiment: &Experiment, scenario: &Scenario, given: &Given) -> Resu
     for planned in &mut scenario.faults {
         planned.cluster = scenario.cluster_id;
     }
-    // The experiment's hypothesis replaces the health checks. Its checks come first, since a journal finds them by position.
+    // The experiment's hypothesis replaces the health checks. Its checks come first, since a journal finds them by
+    // position.
     (scenario.expect.steady_state, scenario.expect.at_end) = (Vec::new(), Vec::new());
     let own_checks = std::mem::take(&mut scenario.expect.checks);
     for wish in &experiment.wishes {

@@ -18,7 +18,7 @@ fn controllers(imported: &ImportedCluster) -> String {
     quorum.controllers.iter().map(one).collect::<Vec<_>>().join(" ")
 }
 
-/// What Kafka 4 ships as `config/server.properties`, and 3.x as `config/kraft/server.properties`.
+/// The file that Kafka 4 ships as `config/server.properties`, and 3.x as `config/kraft/server.properties`.
 const SHIPPED: &str = "process.roles=broker,controller\nnode.id=1\ncontroller.quorum.bootstrap.servers=localhost:9093\n\
     listeners=PLAINTEXT://:9092,CONTROLLER://:9093\ninter.broker.listener.name=PLAINTEXT\n\
     advertised.listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093\ncontroller.listener.names=CONTROLLER\n\

@@ -44,7 +44,8 @@ pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, fin
     for (index, (broker, machine)) in brokers.iter().zip(&broker_machines).enumerate() {
         let place = broker.source.place("broker.rack");
         let rack = broker.config.rack.as_ref().map(|rack| rack.0.as_str());
-        // Creating a topic fails in the real system when only some brokers have a rack (`AdminUtils`, `BrokerMetadata`).
+        // Creating a topic fails in the real system when only some brokers have a rack (`AdminUtils`,
+        // `BrokerMetadata`).
         if rack.is_none() && some_have_racks {
             let message = "`broker.rack` is missing, while other brokers have one; replicas could not be assigned";
             findings.error(place, message);

@@ -41,8 +41,8 @@ impl Findings {
 }
 
 impl ImportedCluster {
-    /// Returns one line for each thing that the user should know: errors that would stop Kafka, likely typos, unsimulated
-    /// features, differences between brokers, assumptions, and finally the details (see [`is_detail`]).
+    /// Returns one line for each thing that the user should know: errors that would stop Kafka, likely typos,
+    /// unsimulated features, differences between brokers, assumptions, and finally the details (see [`is_detail`]).
     pub fn remarks(&self) -> Vec<String> {
         let mut remarks = self.refused();
         remarks.extend(slips(&self.not_modelled));
@@ -193,7 +193,8 @@ fn assumed(all: &[Assumption]) -> Vec<String> {
     lines.map(|(assumption, more)| format!("{}: {assumption}{more}", label(assumption))).collect()
 }
 
-/// Keeps the first finding of each subject, with a note on how many other files have it. `key` returns subject and file.
+/// Keeps the first finding of each subject, with a note on how many other files have it. `key` returns subject and
+/// file.
 fn once_each<'a, T: 'a>(
     findings: impl Iterator<Item = &'a T>,
     key: impl Fn(&'a T) -> (&'a String, &'a String),

@@ -13,7 +13,8 @@ use crate::scenario::{Phases, Restart, Rollback, Scenario, Tcp};
 use crate::topology::{Clock, Disk, Host};
 use crate::workload::{ClientGroup, Workload};
 
-/// Assumed time from restarting a broker until it runs. It is an estimate for a JVM and a modest number of log segments.
+/// Assumed time from restarting a broker until it runs. It is an estimate for a JVM and a modest number of log
+/// segments.
 pub(super) const BROKER_START_UP: (Span, Span) = (Span::from_secs(10), Span::from_secs(20));
 /// Maximum number of partitions per topic in the default workload.
 pub(super) const MAX_PARTITIONS: u32 = 1_000;

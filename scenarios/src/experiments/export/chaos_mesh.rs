@@ -177,8 +177,8 @@ fn chaos(writer: &mut Writer<'_>, deed: &ResolvedFault) -> Vec<Chaos> {
     }
 }
 
-/// Sends SIGKILL and keeps the pod down. `pod-failure` alone replaces the image, upon which the kubelet sends SIGTERM and
-/// the broker shuts down cleanly. So `container-kill` comes first, and `pod-failure` stops the restarted server.
+/// Sends SIGKILL and keeps the pod down. `pod-failure` alone replaces the image, upon which the kubelet sends SIGTERM
+/// and the broker shuts down cleanly. So `container-kill` comes first, and `pod-failure` stops the restarted server.
 fn kill(writer: &mut Writer<'_>, deed: &ResolvedFault, pods: &Pods, usual: Option<&str>) -> Vec<Chaos> {
     let kill = match writer.settings.container.as_deref().or(usual) {
         Some(container) => {

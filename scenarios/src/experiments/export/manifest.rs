@@ -1,7 +1,7 @@
 //! The list of faults at the end of an exported shell script, from which `sim import` reads the script back.
 //!
-//! The commands are scripts for other hosts, which the shell reader cannot follow. A checksum shows whether the list still
-//! describes them.
+//! The commands are scripts for other hosts, which the shell reader cannot follow. A checksum shows whether the list
+//! still describes them.
 
 use models::id::HostId;
 use models::time::Span;

@@ -17,7 +17,8 @@ use crate::fault::{Fault, Ports};
 use crate::schedule::{Schedule, Timed};
 use crate::units::{Share, show_span};
 
-/// The steps that a host runs between two of its reboots. A reboot ends the host's script, so each part is sent separately.
+/// The steps that a host runs between two of its reboots. A reboot ends the host's script, so each part is sent
+/// separately.
 pub(super) struct Part {
     pub id: HostId,
     pub host: RealHost,
@@ -203,8 +204,8 @@ fn split(id: HostId, host: &RealHost, mut steps: Vec<Step>) -> Vec<Part> {
             steps.iter().filter(applies).map(|step| Step { at: step.at.max(from), ..step.clone() }).collect();
         if let Some(reboot) = reboot {
             for step in &mut own {
-                // Files and the clock survive a reboot, but the record of how to roll them back does not. Everything else
-                // stays in force until the crash: a partition that healed just before it would change the outcome.
+                // Files and the clock survive a reboot, but the record of how to roll them back does not. Everything
+                // else stays in force until the crash: a partition that healed just before it would change the outcome.
                 let survives =
                     matches!(step.work, Work::Planned(plan::Deed::Fill { .. } | plan::Deed::MoveClock { .. }));
                 step.until = step.until.min(if survives { reboot.at } else { reboot.at + Span::from_secs(1) });

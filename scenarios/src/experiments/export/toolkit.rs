@@ -9,7 +9,8 @@ use super::{Writer, shell};
 
 /// Seconds that the cluster has to recover before the toolkit checks the hypothesis again.
 const SETTLE: u64 = 30;
-/// Runs the script, which is passed as one argument per line: that keeps it readable, and Linux limits an argument to 128 kB.
+/// Runs the script, which is passed as one argument per line: that keeps it readable, and Linux limits an argument to
+/// 128 kB.
 const LAUNCHER: &str = r#"DEV=$1 DATA=$2; shift 2; eval "$(printf '%s\n' "$@")""#;
 
 /// The directory in which hosts keep their scripts.

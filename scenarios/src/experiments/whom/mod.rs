@@ -107,8 +107,8 @@ impl<'a> Cast<'a> {
         Ok(found)
     }
 
-    /// Returns the hosts of the scenario's producers or consumers, if the name is that of such an application. Hosts that
-    /// also run a server are excluded, since a fault there would hit the server too.
+    /// Returns the hosts of the scenario's producers or consumers, if the name is that of such an application. Hosts
+    /// that also run a server are excluded, since a fault there would hit the server too.
     fn client_hosts(&self, name: &str) -> Option<Vec<HostId>> {
         let role = ["producer", "consumer"].into_iter().find(|role| is_client(name, role))?;
         let is_meant = |client: &&Process| {

@@ -1,7 +1,7 @@
 //! Routes the lines of `mm2.properties` to workers, connectors and clients, as `MirrorMakerConfig` does.
 //!
-//! A line counts only with a prefix that takes it to the option's [`Reader`]. Real MirrorMaker drops other lines without a
-//! message, so each of them gets a warning with the spelling that works.
+//! A line counts only with a prefix that takes it to the option's [`Reader`]. Real MirrorMaker drops other lines
+//! without a message, so each of them gets a warning with the spelling that works.
 
 use std::collections::BTreeSet;
 use std::fmt;
