@@ -1,8 +1,8 @@
-//! An application that holds one ZooKeeper session: it owns an ephemeral node and writes one new node after another.
+//! An application that holds one ZooKeeper session, owns an ephemeral node, and creates new nodes one after another.
 //!
-//! The loop of the client that the real ensembles were measured with. It waits for the result of each operation, pauses,
-//! and goes on whatever the result was: a write of unknown outcome is never repeated. When its session has expired it makes
-//! a new handle, hence a new session, and its ephemeral node anew, as Kafka's `ZooKeeperClient` does.
+//! It runs the same loop as the client used to measure real ensembles: wait for each result, pause, and continue
+//! regardless of the result. An indeterminate write is never retried. After its session expires it creates a new
+//! handle, and so a new session and ephemeral node, as Kafka's `ZooKeeperClient` does.
 
 use std::sync::Arc;
 
@@ -16,18 +16,18 @@ use crate::random::Random;
 use crate::time::{Instant, Span};
 use crate::world::{Ctx, In, Message, Timer};
 
-/// What a session client is given.
+/// The configuration of a session client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct SessionSpec {
     /// Its name: the last part of its nodes' paths.
     pub name: Arc<str>,
     /// The connect string. Never empty.
     pub servers: Arc<[Address]>,
-    /// Whether its first handle shuffles them; later ones do in any case.
+    /// Whether its first handle shuffles the servers; later handles always do.
     pub shuffle: bool,
     /// The session timeout to ask for.
     pub session_timeout: Span,
-    /// From the result of a write to the next write.
+    /// Delay between the result of a write and the next write.
     pub pause: Span,
     /// As in [`ZkClientSpec::gives_up`].
     pub gives_up: bool,
@@ -35,35 +35,35 @@ pub struct SessionSpec {
     pub thread_delay: Span,
 }
 
-/// What the application waits for.
+/// The step that the application is waiting on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Step {
     /// The pause after a result.
     Pause,
-    /// The result is there; the application's thread does not run yet.
+    /// The result has arrived, but the application's thread has not run yet.
     Woken,
-    /// One of the persistent nodes above its own ones.
+    /// Creation of one of the persistent parent nodes.
     Parent(usize),
-    /// Its ephemeral node.
+    /// Creation of its ephemeral node.
     Ephemeral,
-    /// Who owns the ephemeral node that is there already.
+    /// Lookup of the owner of an ephemeral node that already exists.
     Owner,
-    /// A new node.
+    /// Creation of a new node.
     Write,
 }
 
-/// See the module.
+/// A client process that writes to ZooKeeper in a loop.
 #[derive(Clone, Debug, Hash)]
 pub struct SessionClient {
     spec: SessionSpec,
     zk: ZooKeeper,
     step: Step,
     waits_for: Option<ZkRequestId>,
-    /// When the operation that is waited for was issued.
+    /// Time at which the pending operation was issued.
     began: Instant,
-    /// What came of the pass that ends when the thread runs.
+    /// The result of the current iteration, reported when the thread runs.
     result: (Zxid, Option<ZkError>),
-    /// The last new node. Goes on over expiries and restarts, so that no path is written twice.
+    /// Number of the last new node. It persists across expirations and restarts, so that no path is written twice.
     number: u64,
     has_parents: bool,
     has_ephemeral: bool,
@@ -72,7 +72,7 @@ pub struct SessionClient {
 }
 
 impl SessionClient {
-    /// A client that has not started.
+    /// Creates an unstarted client.
     pub fn new(spec: SessionSpec) -> Self {
         Self {
             zk: handle(0, &spec),
@@ -89,12 +89,12 @@ impl SessionClient {
         }
     }
 
-    /// Lets it finish what it waits for and then write no more. Its session lives on.
+    /// Stops writing after the pending operation. The session stays alive.
     pub fn stop_writing(&mut self) {
         self.stopped = true;
     }
 
-    /// Whether it waits for no result.
+    /// Returns whether no result is pending.
     pub fn is_idle(&self) -> bool {
         self.step == Step::Pause
     }
@@ -196,7 +196,7 @@ impl SessionClient {
                 let path = self.ephemeral_path();
                 self.submit(ctx, Step::Owner, Op::Exists { path, watch: false });
             }
-            // Another session's node is tried again with the next pass; the write goes ahead in any case.
+            // If another session owns the node, retry in the next iteration. The write goes ahead either way.
             (Step::Owner, Ok(OpResult::Stat(stat))) => {
                 self.has_ephemeral = stat.ephemeral_owner == self.zk.session();
                 self.write(ctx);
@@ -206,7 +206,7 @@ impl SessionClient {
         }
     }
 
-    /// The pass is over as soon as the application's thread runs.
+    /// Ends the iteration once the application's thread runs.
     fn ended(&mut self, ctx: &mut Ctx<'_>, zxid: Zxid, error: Option<ZkError>) {
         self.result = (zxid, error);
         self.step = Step::Woken;
@@ -217,7 +217,7 @@ impl SessionClient {
         ctx.set_timer(wait, Timer::SessionClient);
     }
 
-    /// What failed before the write counts as the failure of the last one.
+    /// Reports the iteration's result. A failure before the write is attributed to the previous write.
     fn woken(&mut self, ctx: &mut Ctx<'_>) {
         let (zxid, error) = self.result;
         self.step = Step::Pause;
@@ -247,7 +247,7 @@ impl Process for SessionClient {
                 self.zk.on_message(ctx, conn, *message, &mut events);
             }
             Input::Closed { conn, .. } => self.zk.on_closed(ctx, conn, &mut events),
-            // Not of this process's vocabulary.
+            // Inputs that this client does not handle.
             Input::Timer { .. }
             | Input::Message { .. }
             | Input::Accepted { .. }
@@ -272,12 +272,12 @@ impl Process for SessionClient {
     }
 }
 
-/// Where the client of this name writes its node `number`.
+/// Returns the path of node `number` of the client `name`.
 pub fn write_path(name: &str, number: u64) -> Path {
     format!("{WRITES}/{name}/{number}").into()
 }
 
-/// Whether a node is the ephemeral one of some client.
+/// Returns whether `path` is a session client's ephemeral node.
 pub fn is_ephemeral(path: &str) -> bool {
     path.strip_prefix(EPHEMERALS).is_some_and(|name| name.starts_with('/'))
 }
@@ -300,11 +300,11 @@ fn create(path: Path, mode: CreateMode) -> Op {
     Op::Create { path, data: Data::from(""), mode }
 }
 
-/// Above the new nodes of all clients.
+/// Parent of the new nodes of all clients.
 const WRITES: &str = "/w";
-/// Above the ephemeral nodes of all clients.
+/// Parent of the ephemeral nodes of all clients.
 const EPHEMERALS: &str = "/eph";
-/// [`WRITES`], [`EPHEMERALS`], and the client's own node below the first.
+/// Number of parent nodes: [`WRITES`], [`EPHEMERALS`], and the client's own node under the first.
 const PARENTS: usize = 3;
 
 #[cfg(test)]
@@ -326,7 +326,7 @@ mod tests {
         Harness::new(vec![Cast::Server(ScriptedServer::new(Conduct::Serve)), Cast::Subject(SessionClient::new(spec))])
     }
 
-    /// What came of the writes, in order: their numbers and errors.
+    /// Returns the number and error of each write, in order.
     fn writes(h: &Harness<Cast<SessionClient>>) -> Vec<(u64, Option<ZkError>)> {
         let write = |seen: &crate::observation::Observed| match seen.what {
             Observation::ZkWrite { number, error, .. } => Some((number, error)),
@@ -336,7 +336,7 @@ mod tests {
     }
 
     #[test]
-    fn it_owns_an_ephemeral_node_and_goes_on_after_an_unknown_outcome() {
+    fn it_owns_an_ephemeral_node_and_continues_after_an_indeterminate_write() {
         let mut h = stage();
         h.run_for(Span::from_ms(200));
         let done = writes(&h);
@@ -363,7 +363,7 @@ mod tests {
         let server = h.process_mut(0).server();
         server.end(old);
         server.conduct = Conduct::Expire;
-        // The server hangs up with the next write, and says why at the reconnect.
+        // The next write finds the connection closed, and the reconnect reports the expiry.
         h.crash(0, Loss::Memory);
         h.restart(0);
         h.run_for(Span::from_ms(2_500));

@@ -1,8 +1,9 @@
-//! How many disagreements chance alone explains.
+//! Estimates how many disagreements are due to sampling noise alone.
 //!
-//! Three measured runs have a median that says little where times are spread over two humps, and hundreds of findings are judged.
-//! So the models are judged against themselves: as many simulated runs as were measured stand for the measured ones, and the
-//! others are compared with them by the same rules. What disagrees then is what a model without any error would show.
+//! The median of three measured runs says little about a bimodal distribution, and hundreds of findings are tested. So
+//! the model is compared with itself: as many simulated runs as there are measured ones stand in for them, and the
+//! remaining runs are compared with those by the same rules. The resulting disagreements are what an error-free model
+//! would show.
 
 use models::random::{Purpose, Random};
 use serde::Serialize;
@@ -10,34 +11,34 @@ use serde::Serialize;
 use super::compare::{CaseReport, Finding};
 use super::metrics::Measures;
 
-/// How often the models are judged against themselves.
+/// Number of resampling rounds.
 const ROUNDS: u64 = 200;
-/// The family-wise level of the least likely finding.
+/// Family-wise significance level for the least likely finding.
 const SIGNIFICANCE: f64 = 0.01;
 
 /// The runs of a case.
 #[derive(Clone, Debug)]
 pub struct CaseRuns {
-    /// Its name.
+    /// The case name.
     pub case: String,
-    /// Measured.
+    /// The measured runs.
     pub real: Vec<Measures>,
-    /// Simulated.
+    /// The simulated runs.
     pub simulated: Vec<Measures>,
 }
 
-/// Disagreements of the models with themselves, as a share of the findings.
+/// The share of findings that disagree when the model is compared with itself.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 #[serde(tag = "type", rename = "chance")]
 pub struct Chance {
     /// The mean share.
     pub mean: f64,
-    /// 95 of 100 rounds have no larger share.
+    /// The 95th percentile of the share.
     pub high: f64,
 }
 
 impl Chance {
-    /// Judges simulated runs against others of the same cases; `None` where there are too few to be set against each other.
+    /// Compares simulated runs with other simulated runs of the same cases. Returns `None` if there are too few.
     pub fn of(cases: &[CaseRuns]) -> Option<Self> {
         if cases.iter().any(|case| case.simulated.len() < 2 * case.real.len().max(1)) {
             return None;
@@ -48,8 +49,8 @@ impl Chance {
         Some(Self { mean, high: shares[shares.len() * 95 / 100 - 1] })
     }
 
-    /// Whether disagreements are no more than chance explains, none is of a kind that chance must not touch (what is never
-    /// lost, who may lead), and none is less likely than one of a hundred tables like this one would have.
+    /// Returns whether chance explains the disagreements: there are no more than expected, none concerns a property
+    /// that must always hold (no data loss, who may lead), and none is significant at the family-wise 1 % level.
     pub fn explains(&self, reports: &[CaseReport]) -> bool {
         let findings = reports.iter().flat_map(|report| &report.findings);
         let disagreeing = findings.clone().filter(|finding| !finding.agree).count();
@@ -62,14 +63,14 @@ impl Chance {
     }
 }
 
-/// The disagreements that chance does not explain, however few there are, each with its case.
+/// Returns the disagreements that chance cannot explain even individually, each with its case.
 pub fn unlikely(reports: &[CaseReport]) -> Vec<(&str, &Finding)> {
     let findings = reports.iter().flat_map(|report| report.findings.iter().map(|one| (report.case.as_str(), one)));
     let least = SIGNIFICANCE / findings.clone().count().max(1) as f64;
     findings.filter(|(_, finding)| !finding.agree && finding.p.is_none_or(|p| p < least)).collect()
 }
 
-/// The share of disagreeing findings where drawn runs stand for the measured ones.
+/// Returns the share of disagreeing findings when randomly chosen simulated runs stand in for the measured ones.
 fn share(cases: &[CaseRuns], round: u64) -> f64 {
     let (mut disagreeing, mut all) = (0, 0);
     for (at, case) in cases.iter().enumerate() {
@@ -92,7 +93,7 @@ mod tests {
     use super::*;
     use crate::fidelity::metrics::{Branch, Category, Metric};
 
-    /// Runs whose one number is `times`, in ms, and that lost `lost` writes.
+    /// Builds runs with one metric each, taken from `times` in ms, that lost `lost` writes.
     fn runs(times: impl Iterator<Item = f64>, lost: &str) -> Vec<Measures> {
         times
             .map(|time| Measures {
@@ -104,7 +105,7 @@ mod tests {
             .collect()
     }
 
-    /// Two humps, as times have that depend on which retry succeeds.
+    /// Returns bimodal times, as when they depend on which retry succeeds.
     fn humps(count: u32) -> impl Iterator<Item = f64> {
         (0..count).map(|n| f64::from(n % 2) * 2_000.0 + f64::from(n))
     }
@@ -117,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn few_runs_between_two_humps_are_explained() {
+    fn few_runs_of_a_bimodal_distribution_are_explained() {
         assert_eq!(judged(runs([2_010.0, 2_020.0, 15.0].into_iter(), "0"), runs(humps(51), "0")), (false, true));
     }
 
@@ -132,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn too_few_runs_are_not_set_against_each_other() {
+    fn too_few_runs_are_not_resampled() {
         let runs = CaseRuns { case: "case".to_owned(), real: runs(humps(3), "0"), simulated: runs(humps(5), "0") };
         assert_eq!(Chance::of(&[runs]), None);
     }

@@ -1,7 +1,7 @@
-//! Whether measured and simulated runs of a case agree, metric by metric.
+//! Compares the measured and simulated runs of a case, metric by metric.
 //!
-//! Where runs of a case take different courses (a race), the shares of the courses must be compatible, and times are compared
-//! within each course. Elsewhere all runs must take the same one, and categories must be equal in all of them.
+//! If the runs of a case take different branches (a race), the shares of the branches must be compatible, and times are
+//! compared within each branch. Otherwise all runs must take the same branch and have equal categories.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,7 +10,7 @@ use serde::Serialize;
 use super::exact;
 use super::metrics::{Branch, Category, Measures, Metric};
 
-/// Two samples are compatible if their difference is at least as likely as this.
+/// Two samples are compatible if the p-value of their difference is at least this.
 const SIGNIFICANCE: f64 = 0.01;
 /// Medians of times may differ by this share, or by [`MEDIAN_MS`] if that is more.
 const MEDIAN_SHARE: f64 = 0.1;
@@ -18,17 +18,17 @@ const MEDIAN_SHARE: f64 = 0.1;
 const MEDIAN_MS: f64 = 500.0;
 /// Medians of counts may differ by this much, or by [`MEDIAN_SHARE`] if that is more.
 const MEDIAN_COUNT: f64 = 2.0;
-/// The simulated 5 to 95 % range of times may be this many times the measured range ...
+/// The simulated 5 to 95 % range of times may be this many times the measured range, plus [`RANGE_MS`].
 const RANGE_FACTOR: f64 = 2.0;
-/// ... and this much more, ms; for counts, twice as many things as medians may differ by.
+/// Extra width allowed for the range of times, in ms. For counts it is twice [`MEDIAN_COUNT`].
 const RANGE_MS: f64 = 1_000.0;
-/// Fewer measured runs have neither a median nor a range that would say anything.
+/// Minimum number of measured runs for a meaningful median and range.
 const FEWEST: usize = 3;
 
-/// A sample in five numbers.
+/// The five-number summary of a sample.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct Sample {
-    /// How many runs showed it at all.
+    /// Number of runs in which the metric has a value.
     pub runs: usize,
     /// The smallest value.
     pub min: f64,
@@ -42,40 +42,40 @@ pub struct Sample {
     pub max: f64,
 }
 
-/// One line of the table.
+/// One row of the comparison table.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Finding {
-    /// What is compared.
+    /// The metric's name.
     pub metric: String,
-    /// Measured.
+    /// The measured values.
     pub real: String,
-    /// Simulated.
+    /// The simulated values.
     pub simulated: String,
     /// Whether they agree.
     pub agree: bool,
-    /// Why not, or what has not been judged.
+    /// The reason for a disagreement, or a note on what was not compared.
     pub remark: String,
-    /// Of a disagreement, the probability of one as large between samples of the same distribution; `None` where there must
-    /// be none at all.
+    /// For a disagreement, the probability of one at least as large between samples of the same distribution. `None` if
+    /// no disagreement is allowed at all.
     pub p: Option<f64>,
 }
 
-/// What came of a case.
+/// The comparison results of a case.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(tag = "type", rename = "case")]
 pub struct CaseReport {
     /// The case.
     pub case: String,
-    /// Measured runs.
+    /// Number of measured runs.
     pub real_runs: usize,
-    /// Simulated runs.
+    /// Number of simulated runs.
     pub simulated_runs: usize,
-    /// The table.
+    /// The rows of the comparison table.
     pub findings: Vec<Finding>,
 }
 
 impl Sample {
-    /// The five numbers; `None` of nothing.
+    /// Summarises `values`; returns `None` if there are none.
     pub fn of(mut values: Vec<f64>) -> Option<Self> {
         values.sort_by(f64::total_cmp);
         let (min, max) = (*values.first()?, *values.last()?);
@@ -94,7 +94,7 @@ impl Sample {
 }
 
 impl CaseReport {
-    /// Compares the runs of a case. `failures` tells of simulated runs that could not be told.
+    /// Compares the runs of a case. `failures` describes the simulated runs that could not be evaluated.
     pub fn new(case: &str, real: &[Measures], simulated: &[Measures], failures: &[String]) -> Self {
         let mut findings = Vec::new();
         findings.extend(failures.first().map(|first| Finding {
@@ -118,18 +118,18 @@ impl CaseReport {
         Self { case: case.to_owned(), real_runs: real.len(), simulated_runs: simulated.len(), findings }
     }
 
-    /// Whether nothing disagrees that chance must not touch: what is never lost, who may lead.
+    /// Returns whether all findings that must always hold agree (no data loss, who may lead).
     pub fn is_possible(&self) -> bool {
         self.findings.iter().all(|finding| finding.agree || finding.p.is_some())
     }
 
-    /// Whether everything agrees.
+    /// Returns whether all findings agree.
     pub fn agrees(&self) -> bool {
         self.findings.iter().all(|finding| finding.agree)
     }
 }
 
-/// The shares of the courses.
+/// Compares the shares of the branches.
 fn branches(real: &[Measures], simulated: &[Measures]) -> Finding {
     let count =
         |runs: &[Measures]| Branch::ALL.map(|course| runs.iter().filter(|run| run.branch == course).count() as u64);
@@ -149,7 +149,7 @@ fn branches(real: &[Measures], simulated: &[Measures]) -> Finding {
     }
 }
 
-/// In a race only what must never happen is judged, and values that never occurred together.
+/// Compares a category. In a race, only the loss of acknowledged writes is checked.
 fn category(category: Category, real: &[Measures], simulated: &[Measures], race: bool) -> Option<Finding> {
     let values = |runs: &[Measures]| {
         let mut counts: BTreeMap<String, usize> = BTreeMap::new();
@@ -170,7 +170,7 @@ fn category(category: Category, real: &[Measures], simulated: &[Measures], race:
         _ if first.len() == 1 => first.keys().eq(second.keys()),
         _ => second.keys().all(|value| first.contains_key(value)),
     };
-    let remark = if agree { "" } else { "other values than measured" };
+    let remark = if agree { "" } else { "values differ from the measured ones" };
     Some(Finding {
         metric: category.name(),
         real: text(&first),
@@ -183,7 +183,7 @@ fn category(category: Category, real: &[Measures], simulated: &[Measures], race:
 
 fn course_findings(real: &[Measures], simulated: &[Measures], course: Option<Branch>) -> Vec<Finding> {
     if real.is_empty() || simulated.is_empty() {
-        // The shares say whether that is compatible.
+        // The comparison of the branch shares covers this.
         return Vec::new();
     }
     let metrics: BTreeSet<Metric> = real.iter().chain(simulated).flat_map(|run| run.numbers.keys().copied()).collect();
@@ -200,17 +200,17 @@ fn number(metric: Metric, real: &[Measures], simulated: &[Measures], course: Opt
     let mut p = exact::p_value(&presence(&first, real.len()), &presence(&second, simulated.len()));
     let mut faults = Vec::new();
     if p < SIGNIFICANCE {
-        faults.push(format!("seen in other shares of runs (p = {p:.3})"));
+        faults.push(format!("occurs in a different share of runs (p = {p:.3})"));
     }
     let mut remark = String::new();
     match (first, second) {
         (Some(first), Some(_)) if first.runs < FEWEST => {
-            remark = format!("{} measured: values not judged", first.runs);
+            remark = format!("only {} measured: values not compared", first.runs);
         }
         (Some(first), Some(second)) => {
             let resolution = Sample::of(real.iter().map(|run| run.resolution).collect()).map_or(0.0, |all| all.median);
             let grain = metric.grain(resolution);
-            // What the measured median may stand for, as near to the simulated one as it can be.
+            // The value closest to the simulated median that the measured median could represent.
             let least = if metric.may_be_late() { first.min } else { first.median };
             let most = if metric.may_be_early() { first.max } else { first.median };
             let nearest = second.median.clamp(least - grain, most + grain);
@@ -237,7 +237,7 @@ fn number(metric: Metric, real: &[Measures], simulated: &[Measures], course: Opt
     }
 }
 
-/// How two samples of a number differ more than they may.
+/// Lists the ways in which two samples of a metric differ beyond the tolerances.
 fn differences(metric: Metric, real: &Sample, simulated: &Sample, grain: f64, race: bool) -> Vec<String> {
     let (least, widening) = if metric.is_count() { (MEDIAN_COUNT, 2.0 * MEDIAN_COUNT) } else { (MEDIAN_MS, RANGE_MS) };
     let widening = widening.max(2.0 * grain);

@@ -1,8 +1,9 @@
 //! Exact tests of two samples: Fisher's over several categories (Freeman and Halton), and tests of their medians.
 
-/// The probability of a table at least as unlikely as this one if both rows are samples of the same distribution.
+/// Returns the probability of a table at least as unlikely as this one if both rows are samples of the same
+/// distribution.
 ///
-/// Sums over all tables with the same margins: fit for a few categories and some hundred observations.
+/// Sums over all tables with the same margins, so it suits a few categories and a few hundred observations.
 ///
 /// # Panics
 /// If the rows have different lengths.
@@ -26,13 +27,13 @@ pub fn p_value(first: &[u64], second: &[u64]) -> f64 {
     sum.min(1.0)
 }
 
-/// The probability that the median of `runs` draws from `sample` lies at least as far out, on either side, as `median`: whether
-/// so few runs alone explain where their median lies.
+/// Returns the two-sided probability that the median of `runs` draws from `sample` is at least as extreme as `median`.
+/// This shows whether the small number of runs alone explains their median.
 ///
 /// # Panics
 /// If the sample is empty.
 pub fn median_p_value(sample: &[f64], runs: usize, median: f64) -> f64 {
-    assert!(!sample.is_empty(), "nothing to draw from");
+    assert!(!sample.is_empty(), "the sample must not be empty");
     let share =
         |is: &dyn Fn(f64) -> bool| sample.iter().filter(|value| is(**value)).count() as f64 / sample.len() as f64;
     // The median is below a value if more than half of the draws are.
@@ -73,7 +74,7 @@ fn ranks_have_their_exact_probabilities() {
 /// Likelihoods that differ by rounding only count as equal.
 const TIE: f64 = 1e-9;
 
-/// Every first row with these margins.
+/// Visits every possible first row with these margins.
 fn each_row(columns: &[u64], left: u64, cells: &mut Vec<u64>, visit: &mut impl FnMut(&[u64])) {
     let Some((column, rest)) = columns.split_first() else {
         if left == 0 {

@@ -1,6 +1,6 @@
 //! A ZooKeeper 3.8 server: election, atomic broadcast, sessions, znodes and watches.
 //!
-//! [`Server`] wires the parts; each file is named after the class that it stands for. Role and thread structure:
+//! [`Server`] wires the parts; each file is named after the class that it models. Role and thread structure:
 //!
 //! ```text
 //! start -> Joining -> Looking --won--> Leading   (Discovery .. Broadcast)
@@ -8,7 +8,7 @@
 //!             +----------+-- any failure: clients closed, sync thread joined, tree brought to the log's end
 //! ```
 //!
-//! Left out: observers, weights, reconfiguration, local sessions, read-only mode, persistent watches, ACLs.
+//! Not modelled: observers, weights, reconfiguration, local sessions, read-only mode, persistent watches, ACLs.
 
 mod client_cnx;
 mod cnx_manager;
@@ -56,7 +56,7 @@ use crate::world::{Ctx, In, Message, Timer, ZK_CLIENT_PORT, ZK_ELECTION_PORT, ZK
 use crate::zk::config::ZooKeeperConfig;
 use crate::zk::protocol::TxnBody;
 
-/// What a server is given.
+/// The configuration of a server.
 #[derive(Clone, Debug, Hash)]
 pub struct ServerSpec {
     /// `myid`.
@@ -65,65 +65,66 @@ pub struct ServerSpec {
     pub ensemble: Ensemble,
     /// `zoo.cfg`.
     pub config: Arc<ZooKeeperConfig>,
-    /// Defects that are switched on.
+    /// The enabled known bugs.
     pub defects: Defects,
-    /// The longest that a thread which is ready to run waits for a core; most waits are far shorter ([`Random::wait`]). Zero
-    /// is a machine with a core for every thread.
+    /// Maximum time a runnable thread waits for a core; most waits are far shorter ([`Random::wait`]). Zero models a
+    /// machine with a core for every thread.
     pub thread_delay: Span,
 }
 
-/// The voting servers and where they run: the `server.N` lines of `zoo.cfg`.
+/// The voting servers and their processes: the `server.N` lines of `zoo.cfg`.
 pub type Ensemble = Arc<BTreeMap<Sid, ProcessId>>;
 
 crate::numbered! {
-    /// What a server's timers carry. Numbers are the server's generation: a timer of an earlier role does nothing.
+    /// The payload of a server's timers. A `u32` is the server's generation, so that timers of an earlier role are
+    /// ignored.
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]
     pub enum ZkServerTimer {
-        /// The election waits no longer.
+        /// The election's wait for notifications timed out.
         Election = 0,
-        /// An election connection took too long to be established, or its dialler to say who it is.
+        /// An election connection timed out while connecting or waiting for the peer's greeting.
         Dial(ConnId) = 1,
-        /// A leader's phase took too long.
+        /// A leader's phase timed out.
         LeaderDeadline = 2,
         /// An iteration of the leader's loop.
         LeaderLoop(u32) = 3,
-        /// Sessions fall due.
+        /// A bucket of sessions expires.
         SessionExpiry = 4,
         /// A learner handler's read timeout.
         HandlerRead(ConnId) = 5,
         /// A learner's read timeout.
         LearnerRead(u32) = 6,
-        /// A learner tries again to connect.
+        /// A learner retries its connection to the leader.
         ConnectAgain(u32) = 7,
-        /// A learner's main thread, which waited for the connector, has the connection.
+        /// A learner's main thread takes over the connection from the connector.
         Connected(u32) = 8,
-        /// A learner may try no longer to connect.
+        /// A learner's time limit for connecting has expired.
         ConnectLimit(u32) = 9,
-        /// A learner's main thread goes on.
+        /// A learner's main thread resumes.
         MainThread(u32) = 10,
-        /// A learner's main thread, blocked in a read, has been given what came.
+        /// A learner's main thread wakes from a blocking read.
         LearnerWakes(u32) = 11,
-        /// So has a learner's handler.
+        /// A learner's handler wakes from a blocking read.
         HandlerWakes(ConnId) = 12,
-        /// A sync thread that was just started runs.
+        /// A newly started sync thread runs.
         SyncThread = 13,
-        /// The sync thread, asleep until something was queued for it, runs.
+        /// The idle sync thread wakes for newly queued work.
         SyncWakes = 14,
-        /// A notification has come through all threads on its way.
+        /// A notification reaches the election thread.
         Notified = 15,
-        /// A read has timed out or failed, and the thread knows.
+        /// The learner's thread notices that a read timed out or failed.
         ReadFailed(u32) = 16,
         /// A role's threads have ended.
         ShutDown(u32) = 17,
         /// A new leader's acceptor runs.
         Accept(u32) = 18,
-        /// A client's connection may be dead.
+        /// A client connection may have expired.
         ClientIdle(ConnId) = 19,
     }
 }
 
 impl ZkServerTimer {
-    /// Whether it ends a wait for input.
+    /// Returns whether the timer ends a wait for input.
     pub fn is_read_timeout(&self) -> bool {
         matches!(self, Self::HandlerRead(_) | Self::LearnerRead(_) | Self::ClientIdle(_) | Self::Dial(_))
     }
@@ -137,20 +138,20 @@ enum Role {
     Looking(Looking),
     /// `followLeader`.
     Following(Box<Learner>),
-    /// `lead`; a standalone server leads nobody.
+    /// `lead`; also the role of a standalone server.
     Leading(Box<Leader>),
 }
 
 #[derive(Clone, Debug, Hash)]
 struct Looking {
     election: Election,
-    /// When it has waited long enough; `None` while it is about to take something.
+    /// The timeout of the current wait; `None` while the thread is processing notifications.
     timer: Option<TimerId>,
     /// `recvqueue`.
     queue: VecDeque<(Sid, Notification)>,
 }
 
-/// See the module.
+/// A ZooKeeper server process.
 #[derive(Clone, Debug, Hash)]
 pub struct Server {
     spec: ServerSpec,
@@ -161,20 +162,20 @@ pub struct Server {
     /// `currentVote`, and the round in which it was decided.
     vote: Vote,
     vote_round: u64,
-    /// Notifications on their way through the threads of the connection manager, those to ourselves included, and when the
-    /// electing thread has them.
+    /// Notifications passing through the connection manager's threads, including those to this server, with the time
+    /// they reach the election thread.
     arriving: VecDeque<(Instant, Sid, Notification)>,
     role: Role,
-    /// While [`Role::Joining`]: the role that is being shut down, which is what peers are still told.
+    /// During [`Role::Joining`]: the role being shut down, which is still reported to peers.
     leaving: PeerState,
-    /// While a leader shuts down: its learners' connections.
+    /// During a leader's shutdown: its learners' connections.
     learners_to_close: Vec<ConnId>,
-    /// [`Defect::SyncThreadSurvivesShutdown`] in the shutdown that is going on.
+    /// Whether [`Defect::SyncThreadSurvivesShutdown`] applies to the current shutdown.
     sync_thread_survives: bool,
-    /// Whether this process has led and followed before: its classes are loaded then.
+    /// Whether this process has been leader, or follower, before and so has loaded that role's classes.
     has_led: bool,
     has_followed: bool,
-    /// Counts roles.
+    /// Incremented on every role change.
     generation: u32,
     tree: DataTree,
     /// The last `commitLogCount` transactions applied since the database was loaded.
@@ -182,15 +183,15 @@ pub struct Server {
     clients: Clients,
     watches: Watches,
     next_session: u64,
-    /// Up to where [`Observation::ZkApply`] has told the history. What the tree runs ahead of the commits during an
-    /// election is told once it is known to be committed.
+    /// The position up to which [`Observation::ZkApply`] has been emitted. Transactions applied ahead of their commit
+    /// during an election are reported once they are known to be committed.
     reported: Position,
-    /// The tree was rebuilt since.
+    /// Whether the tree was rebuilt since the last report.
     rebuilt: bool,
 }
 
 impl Server {
-    /// A server that has never run.
+    /// Creates a server with an empty disk.
     ///
     /// # Panics
     /// If the server is not in its ensemble.
@@ -273,7 +274,7 @@ impl Server {
 
     // --- Database ------------------------------------------------------------------------------------------------
 
-    /// Applies a committed transaction, tells the watchers, and answers the client (`FinalRequestProcessor`).
+    /// Applies a committed transaction, triggers watches and responds to the client (`FinalRequestProcessor`).
     fn apply(&mut self, ctx: &mut Ctx<'_>, proposal: &Proposal) {
         let mut changes = Vec::new();
         let result = self.tree.apply(proposal, &mut changes);
@@ -307,7 +308,7 @@ impl Server {
         Arc::make_mut(&mut self.committed_log).push_back(proposal);
     }
 
-    /// After loading: what was replayed from the log after the newest snapshot.
+    /// Refills the committed log after loading, with the transactions replayed after the newest snapshot.
     fn refill_committed_log(&mut self) {
         let log = self.storage.log();
         let from =
@@ -326,9 +327,9 @@ impl Server {
         self.storage.fsync(ctx, op, self.generation);
     }
 
-    /// Something may be queued for the sync thread: a follower's runs once it has a core, unless it is at work already. That wait
-    /// stands for the threads by which the way of a proposal through a follower is longer than the leader's own (sender, learner
-    /// and learner handler): the leader logs first, and which of its followers is the last is left to their machines.
+    /// Runs the sync thread after something may have been queued. A follower's idle sync thread first waits for a core.
+    /// That wait models the extra threads a proposal passes on its way through a follower (sender, learner and learner
+    /// handler), so the leader logs first and the order of the followers depends on their machines.
     fn pump_storage(&mut self, ctx: &mut Ctx<'_>) {
         let follows = matches!(self.role, Role::Following(_));
         if follows && self.spec.thread_delay > Span::ZERO && self.storage.wake() {
@@ -352,7 +353,7 @@ impl Server {
         }
     }
 
-    /// A batch of the sync thread is done: `AckRequestProcessor` at the leader, `SendAckRequestProcessor` at a follower.
+    /// Acknowledges a logged batch: `AckRequestProcessor` on the leader, `SendAckRequestProcessor` on a follower.
     fn logged(&mut self, ctx: &mut Ctx<'_>, requests: Vec<SyncRequest>) {
         if let Some(last) = requests.iter().rfind(|request| request.generation == self.generation) {
             let zxid = last.proposal.zxid();
@@ -379,12 +380,12 @@ impl Server {
         if let Some(Position { zxid, digest }) = done.synced {
             ctx.observe(Observation::ZkLog { zxid, digest });
         }
-        // What an earlier role had begun counts as not done: nobody was told.
+        // Operations started by an earlier role count as not done, since they were never acknowledged.
         let current = done.generation == self.generation;
         match done.op {
             DiskOp::Flush(requests) => {
                 self.logged(ctx, requests);
-                // It looks for more before it sleeps.
+                // The sync thread checks its queue again before it sleeps.
                 self.run_sync_thread(ctx);
             }
             _ if !current => {}
@@ -409,7 +410,7 @@ impl Server {
 
     // --- Threads --------------------------------------------------------------------------------------------------
 
-    /// Goes on with `timer` when its thread has been given a core so many times in a row.
+    /// Fires `timer` after `waits` consecutive waits for a core.
     fn after_waits(&mut self, ctx: &mut Ctx<'_>, waits: u64, timer: ZkServerTimer) {
         let longest = self.spec.thread_delay;
         if longest == Span::ZERO {
@@ -419,7 +420,7 @@ impl Server {
         ctx.set_timer(after, Timer::ZkServer(timer));
     }
 
-    /// The same for a step of a role. What a JVM does for the first time it has to load first.
+    /// Like `after_waits`, for the steps of a role. They take longer the first time, while the JVM loads classes.
     fn after_steps(&mut self, ctx: &mut Ctx<'_>, steps: u64, timer: ZkServerTimer) {
         let first_time = match self.role {
             Role::Leading(_) => !self.has_led,
@@ -486,7 +487,7 @@ impl Server {
                     self.arrives(ctx, from, notification, NOTIFICATION_WAITS);
                 }
             }
-            // Kafka does not speak to these ports.
+            // Kafka requests are not valid on these ports.
             Message::Kafka(_) => ctx.close(conn),
         }
     }
@@ -548,7 +549,7 @@ impl Process for Server {
             Input::Closed { conn, reason } => self.closed(ctx, conn, reason),
             Input::Timer { timer: Timer::ZkServer(timer), .. } => self.timer(ctx, timer),
             Input::Disk { token, result } => self.disk(ctx, token, result),
-            // Not of this process's vocabulary.
+            // Inputs that a ZooKeeper server does not handle.
             Input::Timer { .. } | Input::Datagram { .. } | Input::Terminate => {}
         }
     }
@@ -567,14 +568,15 @@ impl Process for Server {
     }
 }
 
-/// `SyncRequestProcessor` and the epoch files end the process when the disk fails them.
+/// `SyncRequestProcessor` and the epoch file writes exit the process on a disk error.
 const DISK_FAILED: &str = "severe unrecoverable error: the disk is full or failing";
-/// How many times as many waits a step takes that a process takes for the first time: classes are loaded and code is
-/// interpreted. Fitted to the first and to later activations of measured leaders (197 and 68 ms in the mean) and to the first and
-/// later times that followers joined one that led already (141 and 39 ms).
+/// Slowdown of a step that a process runs for the first time, due to class loading and interpreted code. Fitted to
+/// measured means: 197 ms for a leader's first activation and 68 ms for later ones; 141 ms for a follower's first join
+/// of an established leader and 39 ms for later ones.
 const FIRST_TIME: u64 = 5;
-/// Of a notification from a peer, in mean waits: one for the peer's threads (`WorkerSender`, `SendWorker`) and one for the own
-/// (`RecvWorker`, `WorkerReceiver`, and the electing one). One to ourselves takes half the way.
+/// Delay of a notification from a peer, in mean waits: one for the peer's threads (`WorkerSender`, `SendWorker`) and
+/// one for the local ones (`RecvWorker`, `WorkerReceiver` and the election thread). A notification to oneself takes
+/// half as long.
 const NOTIFICATION_WAITS: u64 = 2;
-/// A decimal number.
+/// Size of an epoch file, which holds one decimal number.
 const EPOCH_FILE_BYTES: u64 = 8;

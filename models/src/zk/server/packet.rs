@@ -1,4 +1,4 @@
-//! What leader and learners say to each other on the quorum port.
+//! The packets that a leader and its learners exchange on the quorum port.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -12,16 +12,16 @@ use crate::zk::protocol::{ClientMessage, Op};
 /// A request on its way to the leader.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Request {
-    /// Whose it is.
+    /// The requesting session.
     pub session: SessionId,
-    /// The client's number for it; 0 if no client waits.
+    /// The client's request id, or 0 if no client waits.
     pub xid: i32,
-    /// What is asked for.
+    /// The requested action.
     pub kind: RequestKind,
 }
 
 crate::numbered! {
-    /// What a [`Request`] asks for.
+    /// The action of a [`Request`].
     #[derive(Clone, Debug, PartialEq, Eq)]
     pub enum RequestKind {
         /// A new session with this negotiated timeout.
@@ -64,12 +64,12 @@ impl Hash for Snapshot {
 }
 
 crate::numbered! {
-    /// On the quorum port.
+    /// A packet on the quorum port.
     #[derive(Clone, Debug, PartialEq, Eq)]
     pub enum QuorumPacket {
         /// FOLLOWERINFO: a learner introduces itself.
         FollowerInfo {
-            /// Who it is.
+            /// The learner's server id.
             sid: Sid,
             /// Its `acceptedEpoch`.
             accepted_epoch: u32,
@@ -83,17 +83,17 @@ crate::numbered! {
         AckEpoch {
             /// Its last logged zxid.
             last_zxid: Zxid,
-            /// Its `currentEpoch`; nothing (-1) if it had accepted this epoch before.
+            /// Its `currentEpoch`, or `None` (-1) if it had already accepted this epoch.
             current_epoch: Option<u32>,
         } = 2,
-        /// DIFF: what follows continues the learner's history.
+        /// DIFF: the following transactions continue the learner's history.
         Diff {
             /// The leader's last zxid.
             zxid: Zxid,
         } = 3,
-        /// TRUNC: the learner must cut its log after this.
+        /// TRUNC: the learner must truncate its log.
         Trunc {
-            /// The last zxid that stays.
+            /// The last zxid to keep.
             zxid: Zxid,
         } = 4,
         /// SNAP: the whole tree.
@@ -102,7 +102,7 @@ crate::numbered! {
         Proposal(Proposal) = 6,
         /// COMMIT.
         Commit {
-            /// Of which proposal.
+            /// The committed proposal.
             zxid: Zxid,
         } = 7,
         /// NEWLEADER: the end of the synchronisation.
@@ -112,7 +112,7 @@ crate::numbered! {
         } = 8,
         /// ACK of a proposal, of NEWLEADER or of UPTODATE.
         Ack {
-            /// Of which.
+            /// The acknowledged zxid.
             zxid: Zxid,
         } = 9,
         /// UPTODATE: the learner may serve.
@@ -126,7 +126,7 @@ crate::numbered! {
         Touched(Vec<(SessionId, Span)>) = 12,
         /// REQUEST: a client's write or `sync` at a learner.
         Request(Request) = 13,
-        /// REVALIDATE: a client of that session has come to the learner.
+        /// REVALIDATE: a client has reconnected to the learner with this session.
         Revalidate {
             /// The session.
             session: SessionId,
@@ -137,21 +137,21 @@ crate::numbered! {
         Revalidated {
             /// The session.
             session: SessionId,
-            /// Whether it lives.
+            /// Whether the session is still alive.
             valid: bool,
         } = 15,
         /// SYNC: everything that had been proposed when the client asked is now committed.
         Sync {
-            /// Who asked.
+            /// The requesting session.
             session: SessionId,
-            /// The client's number.
+            /// The client's request id.
             xid: i32,
         } = 16,
     }
 }
 
 impl QuorumPacket {
-    /// Its name as the protocol writes it.
+    /// Returns the packet type's name in the protocol.
     pub fn name(&self) -> &'static str {
         match self {
             Self::FollowerInfo { .. } => "FOLLOWERINFO",
@@ -172,7 +172,7 @@ impl QuorumPacket {
         }
     }
 
-    /// Bytes on the wire, roughly.
+    /// Returns the approximate size on the wire in bytes.
     pub fn wire_size(&self) -> u32 {
         match self {
             Self::FollowerInfo { .. } | Self::LeaderInfo { .. } | Self::AckEpoch { .. } => 40,

@@ -38,7 +38,7 @@ pub(super) struct Prep {
 }
 
 impl Prep {
-    /// The transaction that a write becomes. It has no effect yet, only later requests see it. A request that fails
+    /// Turns a write into a transaction, which is visible only to later requests until it is applied. A failed request
     /// becomes an error transaction.
     pub(super) fn prepare(&mut self, tree: &DataTree, zxid: Zxid, session: SessionId, op: &Op) -> TxnBody {
         let Op::Multi(ops) = op else {
@@ -65,7 +65,7 @@ impl Prep {
         TxnBody::Multi(bodies)
     }
 
-    /// Forgets what the tree knows by itself now that `zxid` is applied.
+    /// Drops the change records that the tree reflects now that `zxid` is applied.
     pub(super) fn applied(&mut self, zxid: Zxid) {
         while let Some((at, path)) = self.order.front()
             && *at <= zxid
@@ -77,7 +77,7 @@ impl Prep {
         }
     }
 
-    /// The ephemeral nodes that the session will have.
+    /// Returns the session's ephemeral nodes, including changes in flight.
     fn ephemerals(&self, tree: &DataTree, session: SessionId) -> Vec<Path> {
         let mut paths: BTreeSet<Path> = tree.ephemerals_of(session).cloned().collect();
         for (path, record) in &self.by_path {
@@ -156,7 +156,7 @@ impl Prep {
                 }
                 Ok(TxnBody::CloseSession { ephemerals })
             }
-            // Not accepted by the server inside a multi, nor as a write of its own.
+            // The server accepts these neither inside a multi nor as a write.
             Op::Exists { .. } | Op::GetData { .. } | Op::GetChildren { .. } | Op::Multi(_) | Op::Sync { .. } => {
                 Err(ZkError::RuntimeInconsistency)
             }

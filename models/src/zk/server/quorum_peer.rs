@@ -1,4 +1,4 @@
-//! `QuorumPeer`: from one role to the next, through LOOKING; and what election messages mean in each role.
+//! `QuorumPeer`: role transitions through LOOKING, and the handling of election messages in each role.
 
 use std::collections::VecDeque;
 
@@ -15,7 +15,8 @@ use crate::time::Span;
 use crate::world::{Ctx, Timer, ZK_QUORUM_PORT};
 
 impl Server {
-    /// Gives up the role and goes LOOKING: clients and peers are closed, threads are ended, then the log is brought to an end.
+    /// Leaves the current role and goes LOOKING: closes client and peer connections, stops the threads, then flushes
+    /// the log.
     pub(super) fn look(&mut self, ctx: &mut Ctx<'_>) {
         self.generation += 1;
         self.sync_thread_survives = false;
@@ -43,14 +44,14 @@ impl Server {
         self.after_steps(ctx, SHUT_DOWN_STEPS, ZkServerTimer::ShutDown(self.generation));
     }
 
-    /// The role's threads have ended. Only then does a leader close its learners' sockets (`Leader.shutdown`), so they go
-    /// LOOKING after it.
+    /// Continues the shutdown after the role's threads have ended. Only now does a leader close its learners' sockets
+    /// (`Leader.shutdown`), so they go LOOKING after it.
     pub(super) fn shut_down(&mut self, ctx: &mut Ctx<'_>) {
         for conn in std::mem::take(&mut self.learners_to_close) {
             ctx.close(conn);
         }
         if std::mem::take(&mut self.sync_thread_survives) {
-            // ZOOKEEPER-4712: what is still queued is logged later, behind the back of the tree.
+            // ZOOKEEPER-4712: queued proposals are logged later, without being applied to the tree.
             self.fast_forward();
             return self.begin_election(ctx);
         }
@@ -64,7 +65,7 @@ impl Server {
         self.join(ctx);
     }
 
-    /// Waits until the whole log is on disk: what a server votes with must not be lost afterwards.
+    /// Waits until the whole log is on disk, because a server must not lose the transactions it votes with.
     pub(super) fn join(&mut self, ctx: &mut Ctx<'_>) {
         if self.adopt_epoch(ctx).is_err() {
             return ctx.exit(DISK_FAILED);
@@ -76,15 +77,15 @@ impl Server {
         }
     }
 
-    /// A crash between the log and `currentEpoch` leaves transactions of a newer epoch than `currentEpoch`, at which
-    /// `loadDataBase` gives up (ZOOKEEPER-1653, ZOOKEEPER-2354), at this start and every later one.
+    /// Returns whether startup fails. A crash between writing the log and `currentEpoch` leaves transactions of a newer
+    /// epoch, which makes `loadDataBase` fail on every start (ZOOKEEPER-1653, ZOOKEEPER-2354).
     pub(super) fn refuses_to_start(&self) -> bool {
         self.spec.defects.has(Defect::EpochFileMismatchRefusesStart)
             && self.storage.last_zxid().epoch() > self.storage.current_epoch
     }
 
-    /// The repaired rule for that, ours: all of that epoch's initial history was logged before them and the epoch was
-    /// accepted, so the server has entered it.
+    /// Faultline's fix for that bug: the epoch was accepted and its whole initial history was logged before those
+    /// transactions, so the server has entered it.
     pub(super) fn adopt_epoch(&mut self, ctx: &mut Ctx<'_>) -> Result<(), DiskError> {
         let logged = self.storage.last_zxid().epoch();
         if self.spec.defects.has(Defect::EpochFileMismatchRefusesStart) {
@@ -101,12 +102,12 @@ impl Server {
         if self.alone() { self.serve_alone(ctx) } else { self.begin_election(ctx) }
     }
 
-    /// `fastForwardDataBase`: the tree takes in everything that was logged, committed or not.
+    /// `fastForwardDataBase`: applies everything that was logged to the tree, committed or not.
     pub(super) fn fast_forward(&mut self) {
         let mut ignored = Vec::new();
         for at in self.storage.log().count_through(self.tree.applied().zxid)..self.storage.log().len() {
             let proposal = self.storage.log().get(at).clone();
-            // Nobody waits for these results: the clients are gone.
+            // The results are unused, because the clients are gone.
             let _ = self.tree.apply(&proposal, &mut ignored);
             ignored.clear();
             self.remember(proposal);
@@ -137,8 +138,8 @@ impl Server {
         }
     }
 
-    /// `WorkerSender`. One to ourselves goes to the receiving thread like any other (`QuorumCnxManager.toSend`), so the own
-    /// vote counts no sooner than that thread has run.
+    /// `WorkerSender`. A notification to oneself goes through the receiving thread like any other
+    /// (`QuorumCnxManager.toSend`), so a server's own vote counts only after that thread has run.
     pub(super) fn notify(&mut self, ctx: &mut Ctx<'_>, to: Sid, notification: Notification) {
         if to == self.spec.sid {
             return self.arrives(ctx, to, notification, 1);
@@ -153,30 +154,30 @@ impl Server {
             Role::Looking(looking) => {
                 Notification { state: PeerState::Looking, vote: looking.election.proposal(), round: self.round }
             }
-            // Until its shutdown is complete a role is what peers are told (`QuorumPeer.run` sets LOOKING at the end).
+            // The old role is reported until its shutdown completes (`QuorumPeer.run` sets LOOKING at the end).
             Role::Joining => Notification { state: self.leaving, vote: self.vote, round: self.vote_round },
             Role::Following(_) => Notification { state: PeerState::Following, vote: self.vote, round: self.vote_round },
             Role::Leading(_) => Notification { state: PeerState::Leading, vote: self.vote, round: self.vote_round },
         }
     }
 
-    /// A notification is on its way to the electing thread, which takes as long as so many waits for a core do in the mean. Over a
-    /// chain of short steps that hardly varies: of measured servers of one site that elected side by side, four in five sent
-    /// again at the same moment as their neighbour, interval after interval, and that takes a way which is longer than timers are
-    /// late.
+    /// Delivers a notification to the election thread after `waits` mean waits for a core. The delay is constant,
+    /// because it hardly varies over a chain of short steps: of measured servers electing together in one site, four in
+    /// five resent at the same moment as their neighbour in every interval, which requires a delay longer than the
+    /// timers' lateness.
     pub(super) fn arrives(&mut self, ctx: &mut Ctx<'_>, from: Sid, notification: Notification, waits: u64) {
         let way = Random::mean_wait(self.spec.thread_delay) * waits;
         if way == Span::ZERO {
             return self.notified(ctx, from, notification);
         }
         let at = ctx.now + way;
-        // One to ourselves has half the way of one that came from a peer a moment before.
+        // A notification to oneself takes half as long, so it can overtake one from a peer.
         let place = self.arriving.partition_point(|(earlier, ..)| *earlier <= at);
         self.arriving.insert(place, (at, from, notification));
         ctx.set_timer(way, Timer::ZkServer(ZkServerTimer::Notified));
     }
 
-    /// `WorkerReceiver`: what happens to a notification before, or instead of, the election.
+    /// `WorkerReceiver`: passes a notification to the election, or answers it directly.
     pub(super) fn notified(&mut self, ctx: &mut Ctx<'_>, from: Sid, n: Notification) {
         let known = self.spec.ensemble.contains_key(&from);
         let sender_looking = n.state == PeerState::Looking;
@@ -197,7 +198,7 @@ impl Server {
         }
     }
 
-    /// The electing thread sleeps until something comes, at most so long, and until it has a core again.
+    /// Puts the election thread to sleep until a notification arrives, for at most `at_most` plus a wait for a core.
     fn poll(&mut self, ctx: &mut Ctx<'_>, at_most: Span) {
         let until = at_most + ctx.random.wait(self.spec.thread_delay);
         if let Role::Looking(looking) = &mut self.role {
@@ -215,7 +216,7 @@ impl Server {
         }
     }
 
-    /// The electing thread runs until it has taken everything that was queued for it.
+    /// Runs the election thread until its queue is empty.
     fn polled(&mut self, ctx: &mut Ctx<'_>) {
         let mut wait = Span::ZERO;
         while let Role::Looking(looking) = &mut self.role {
@@ -224,7 +225,7 @@ impl Server {
         }
     }
 
-    /// Takes a notification. Returns how long to wait for the next one.
+    /// Processes a notification and returns the time to wait for the next one.
     fn elect(&mut self, ctx: &mut Ctx<'_>, from: Sid, n: Notification) -> Span {
         let known = self.spec.ensemble.contains_key(&n.vote.leader);
         let Role::Looking(looking) = &mut self.role else { return Span::ZERO };
@@ -243,7 +244,7 @@ impl Server {
         wait
     }
 
-    /// Nothing came for `notTimeout` or `finalizeWait`.
+    /// Handles `notTimeout` or `finalizeWait` passing without a notification.
     pub(super) fn election_timer(&mut self, ctx: &mut Ctx<'_>) {
         let longest = Span::from_ms(self.spec.config.max_notification_interval.into());
         let Role::Looking(looking) = &mut self.role else { return };
@@ -271,7 +272,7 @@ impl Server {
         if vote.leader == self.spec.sid { self.lead(ctx) } else { self.follow(ctx, vote.leader) }
     }
 
-    /// The server begins to serve: its tree is known to be committed, so what was not told yet is told now.
+    /// Starts serving. The tree is now known to be committed, so any unreported transactions are reported.
     pub(super) fn now_serving(&mut self, ctx: &mut Ctx<'_>, role: ZkRole, epoch: u32) {
         let history = self.history();
         let from = history.count_through(self.reported.zxid);
@@ -289,7 +290,7 @@ impl Server {
                 ctx.observe(Observation::ZkApply { txn: proposal.txn().clone(), digest, tree });
             }
         } else {
-            // Only a defect makes memory and log differ.
+            // Memory and log differ only with a known bug enabled.
             let Position { zxid, digest } = self.tree.applied();
             ctx.observe(Observation::ZkReset { zxid, digest });
             self.rebuilt = false;
@@ -298,7 +299,7 @@ impl Server {
         ctx.observe(Observation::ZkRole { role, epoch, last_zxid: self.storage.last_zxid() });
     }
 
-    /// The history was cut: what was told beyond the cut no longer holds.
+    /// Rewinds the reported position after the history was truncated.
     pub(super) fn reported_no_further_than(&mut self, end: Position) {
         self.rebuilt = true;
         if self.reported.zxid > end.zxid {
@@ -307,6 +308,6 @@ impl Server {
     }
 }
 
-/// Hand-overs between threads in the shutdown of a role: its own thread, then two that it joins, the request throttler's and the
-/// commit processor's.
+/// Thread hand-overs in a role's shutdown: its own thread, then the request throttler and the commit processor, which
+/// it joins.
 const SHUT_DOWN_STEPS: u64 = 3;

@@ -1,4 +1,4 @@
-//! `SessionTrackerImpl` over `ExpiryQueue`: who expires when, kept by the leader; and the owner of each session.
+//! `SessionTrackerImpl` over `ExpiryQueue`: the leader's record of each session's expiry time and owner.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,7 +6,7 @@ use crate::id::{ConnId, SessionId, Sid};
 use crate::time::{Instant, Span};
 use crate::zk::protocol::ZkError;
 
-/// Where a session's requests come from: the leader itself, or the learner at the end of a connection.
+/// The origin of a session's requests: the leader itself, or the learner on a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Owner {
     /// `ServerCnxn.me`.
@@ -15,12 +15,12 @@ pub(super) enum Owner {
     Learner(ConnId),
 }
 
-/// A session that falls due.
+/// An expired session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Expired {
     pub(super) session: SessionId,
     pub(super) timeout: Span,
-    /// Since its last contact that the leader learned of.
+    /// Time since the last contact that the leader learned of.
     pub(super) silent: Span,
 }
 
@@ -34,7 +34,7 @@ struct Tracked {
     owner: Option<Owner>,
 }
 
-/// See the module.
+/// The sessions that a leader tracks, bucketed by expiry time.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct SessionTracker {
     interval: Span,
@@ -43,7 +43,7 @@ pub(super) struct SessionTracker {
 }
 
 impl SessionTracker {
-    /// A new leader gives every session a full timeout.
+    /// Creates the tracker of a new leader, which gives every session a full timeout.
     pub(super) fn new(interval: Span, sessions: &BTreeMap<SessionId, Span>, now: Instant) -> Self {
         let mut tracker = Self { interval, sessions: BTreeMap::new(), buckets: BTreeMap::new() };
         for (session, timeout) in sessions {
@@ -63,7 +63,7 @@ impl SessionTracker {
         }
     }
 
-    /// Whether the session lives; if so it lives on.
+    /// Renews the session and returns true, unless it is unknown or closing.
     pub(super) fn touch(&mut self, session: SessionId, timeout: Span, now: Instant) -> bool {
         let Some(tracked) = self.sessions.get_mut(&session).filter(|tracked| !tracked.closing) else { return false };
         let expires = round_up(now + timeout, self.interval);
@@ -76,7 +76,8 @@ impl SessionTracker {
         true
     }
 
-    /// Marks a session; from now on it counts as expired, though its nodes go only when its close is committed.
+    /// Marks a session as closing. It counts as expired from now on, but its nodes are deleted only when the close is
+    /// committed.
     pub(super) fn set_closing(&mut self, session: SessionId) {
         if let Some(tracked) = self.sessions.get_mut(&session) {
             tracked.closing = true;
@@ -95,7 +96,7 @@ impl SessionTracker {
         }
     }
 
-    /// `checkSession`: whether a request of the session may come this way.
+    /// `checkSession`: checks that the session is alive and that the request comes from its owner.
     pub(super) fn check(&mut self, session: SessionId, owner: Owner) -> Result<(), ZkError> {
         match self.sessions.get_mut(&session) {
             Some(tracked) if !tracked.closing => match tracked.owner {
@@ -109,7 +110,7 @@ impl SessionTracker {
         }
     }
 
-    /// When the next bucket falls due.
+    /// Returns the expiry time of the next bucket.
     pub(super) fn next_expiry(&self) -> Option<Instant> {
         self.buckets.keys().next().copied()
     }
@@ -122,7 +123,7 @@ impl SessionTracker {
         {
             due.extend(entry.remove());
         }
-        // Closing ones have their close under way already.
+        // Closing sessions already have a close in progress.
         let mut expired = Vec::new();
         for session in due {
             if let Some(tracked) = self.sessions.get_mut(&session).filter(|tracked| !tracked.closing) {
@@ -149,8 +150,8 @@ pub(super) fn round_up(at: Instant, interval: Span) -> Instant {
     Instant::from_ns((at.as_ns() / interval.as_ns() + 1) * interval.as_ns())
 }
 
-/// `initializeNextSessionId`: the server in the top byte, then milliseconds of `Time.currentElapsedTime`, the monotonic clock, then
-/// room for a counter.
+/// `initializeNextSessionId`: the server id in the top byte, then the milliseconds of the monotonic
+/// `Time.currentElapsedTime`, then room for a counter.
 pub(super) fn first_session_id(sid: Sid, elapsed: Instant) -> u64 {
     (elapsed.as_ms() << 24 >> 8) & 0x00ff_ffff_ffff_ffff | u64::from(sid.0) << 56
 }
@@ -174,7 +175,7 @@ fn a_session_expires_between_its_timeout_and_one_interval_later() {
 }
 
 #[test]
-fn a_request_that_comes_another_way_than_the_session_has_moved() {
+fn a_request_from_a_previous_owner_fails_with_session_moved() {
     let mut tracker = SessionTracker::new(Span::from_ms(2000), &BTreeMap::new(), Instant::ZERO);
     let (session, old, new) = (SessionId(7), Owner::Learner(ConnId(1)), Owner::Me);
     tracker.track(session, Span::from_ms(18_000), Instant::ZERO);

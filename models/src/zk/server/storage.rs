@@ -1,4 +1,4 @@
-//! What a server keeps on disk: the transaction log behind its sync thread, the newest snapshot, and the two epochs.
+//! A server's persistent state: the transaction log with its sync thread, the newest snapshot, and the two epochs.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -9,26 +9,26 @@ use crate::process::{DiskError, Loss};
 use crate::random::Random;
 use crate::world::Ctx;
 
-/// A transaction on its way through the sync thread, and the role whose pipeline waits for it.
+/// A transaction queued for the sync thread, and the role that waits for it.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct SyncRequest {
     pub(super) proposal: Proposal,
-    /// [`super::Server`]'s generation when it was queued: an older role's acknowledgements go nowhere.
+    /// The generation of the [`super::Server`] when it was queued. Acknowledgements for an earlier role are dropped.
     pub(super) generation: u32,
 }
 
-/// What an fsync is for.
+/// The purpose of an fsync.
 #[derive(Clone, Debug, Hash)]
 pub(super) enum DiskOp {
     /// A batch of the sync thread.
     Flush(Vec<SyncRequest>),
-    /// Everything before an election begins: the shutdown joins the sync thread.
+    /// The whole log, before an election: the shutdown joins the sync thread.
     Join,
     /// `acceptedEpoch`.
     AcceptedEpoch(u32),
     /// `currentEpoch`.
     CurrentEpoch(u32),
-    /// What a learner was given to synchronise with.
+    /// The snapshot or transactions that a learner received during synchronisation.
     Synchronised,
 }
 
@@ -48,26 +48,27 @@ pub(super) struct Done {
     pub(super) synced: Option<Position>,
 }
 
-/// See the module.
+/// The log, snapshot and epochs of a server, with its pending fsyncs.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Storage {
     log: Log,
-    /// How much of the log an fsync has covered.
+    /// Number of transactions covered by an fsync.
     synced: usize,
-    /// The newest snapshot, with the length of the log that it stands for.
+    /// The newest snapshot, with the length of the log that it covers.
     snapshot: Option<(usize, DataTree)>,
     pub(super) accepted_epoch: u32,
     pub(super) current_epoch: u32,
-    /// The sync thread's queue and its user-space buffer: memory.
+    /// The sync thread's queue and user-space buffer, which are lost in a crash.
     queue: VecDeque<SyncRequest>,
     flushing: bool,
-    /// The sync thread has been started and does not run yet.
+    /// Whether the sync thread has been started but has not run yet.
     held: bool,
-    /// The sync thread was asleep, and has been woken.
+    /// Whether the sync thread has been woken but has not run yet.
     waking: bool,
     pending: BTreeMap<DiskToken, Pending>,
     next_token: u64,
-    /// Grows when the log is cut, so that a flush under way does not vouch for what replaced its records.
+    /// Incremented on truncation, so that a flush in progress does not cover the records that replace the truncated
+    /// ones.
     cut: u32,
     since_snapshot: u32,
 }
@@ -77,7 +78,7 @@ impl Storage {
         &self.log
     }
 
-    /// Length of the log at the newest snapshot: what lies before is not in `committedLog` after a restart.
+    /// Returns the log length at the newest snapshot. Earlier transactions are not in `committedLog` after a restart.
     pub(super) fn snapshot_len(&self) -> usize {
         self.snapshot.as_ref().map_or(0, |(len, _)| *len)
     }
@@ -86,7 +87,7 @@ impl Storage {
         self.log.end().zxid
     }
 
-    /// How far an fsync, or what a power loss has left, vouches for the log.
+    /// Returns the position up to which the log was fsynced or survived a power loss.
     pub(super) fn durable(&self) -> Position {
         self.log.position(self.synced)
     }
@@ -99,9 +100,9 @@ impl Storage {
         self.queue.iter().map(|request| &request.proposal)
     }
 
-    /// Writes a record. It survives the process from now on, the host only after an fsync.
+    /// Writes a record. It survives a process crash from now on, but a host crash only after an fsync.
     pub(super) fn append(&mut self, ctx: &mut Ctx<'_>, proposal: Proposal) -> Result<(), DiskError> {
-        // The same record again comes only of defect ZOOKEEPER-4712.
+        // A duplicate record occurs only with ZOOKEEPER-4712.
         if proposal.zxid() <= self.last_zxid()
             && let at = self.log.count_through(proposal.zxid())
             && at > 0
@@ -119,17 +120,17 @@ impl Storage {
         self.queue.push_back(SyncRequest { proposal, generation });
     }
 
-    /// The sync thread is being started: what is queued waits for [`Storage::release`].
+    /// Holds queued records until [`Storage::release`], while the sync thread is starting.
     pub(super) fn hold(&mut self) {
         self.held = true;
     }
 
-    /// The sync thread runs.
+    /// Marks the newly started sync thread as running.
     pub(super) fn release(&mut self) {
         self.held = false;
     }
 
-    /// Wakes the sync thread if there is something for it and it sleeps. Returns whether it did.
+    /// Wakes the sync thread if it is asleep and has work. Returns whether it did.
     pub(super) fn wake(&mut self) -> bool {
         let sleeps = !self.flushing && !self.held && !self.waking;
         let wakes = sleeps && !self.queue.is_empty();
@@ -137,7 +138,7 @@ impl Storage {
         wakes
     }
 
-    /// The sync thread that was woken runs.
+    /// Marks the woken sync thread as running.
     pub(super) fn awake(&mut self) {
         self.waking = false;
     }
@@ -179,7 +180,7 @@ impl Storage {
         ctx.fsync(token);
     }
 
-    /// An fsync has succeeded.
+    /// Records a successful fsync.
     pub(super) fn complete(&mut self, token: DiskToken) -> Option<Done> {
         let Pending { op, generation, covers, cut } = self.pending.remove(&token)?;
         if matches!(op, DiskOp::Flush(_)) {
@@ -192,8 +193,8 @@ impl Storage {
         Some(Done { op, generation, synced: more.then(|| self.log.position(covers)) })
     }
 
-    /// Cuts the log to its first `len` transactions, durably (`FileTxnLog.truncate`). Snapshots of more go too: keeping
-    /// them is ZOOKEEPER-1549 and -4837; the rule here is ours.
+    /// Durably truncates the log to its first `len` transactions (`FileTxnLog.truncate`). Later snapshots are deleted
+    /// too. That is Faultline's rule: keeping them is ZOOKEEPER-1549 and -4837.
     pub(super) fn truncate(&mut self, ctx: &mut Ctx<'_>, len: usize) {
         let gone: u64 = (len..self.log.len()).map(|at| u64::from(self.log.get(at).txn().size())).sum();
         ctx.free(gone);
@@ -203,8 +204,8 @@ impl Storage {
         self.snapshot = self.snapshot.take().filter(|(at, _)| *at <= len);
     }
 
-    /// Writes a snapshot of `tree`, not fsynced. A tree that is ahead of its log must wait: commits may overtake the own
-    /// disk, and a snapshot stands for a prefix of the log.
+    /// Writes a snapshot of `tree` without an fsync. A snapshot covers a prefix of the log, so it is skipped while the
+    /// tree is ahead of the log, as happens when commits overtake the local disk.
     pub(super) fn take_snapshot(&mut self, ctx: &mut Ctx<'_>, tree: &DataTree) -> Result<(), DiskError> {
         let len = self.log.count_through(tree.applied().zxid);
         if self.log.position(len) != tree.applied() {
@@ -216,15 +217,15 @@ impl Storage {
         Ok(())
     }
 
-    /// Whether the log has grown by `snapCount` since the last snapshot.
+    /// Returns whether the log has grown by `snapCount` since the last snapshot.
     pub(super) fn snapshot_due(&self, snap_count: u32) -> bool {
         self.since_snapshot >= snap_count
     }
 
-    /// Takes the history behind a received snapshot for the own one. Real servers keep older logs and snapshots beside
-    /// the new one; sharing the leader's history stands for that, so that a later TRUNC always has something to cut.
+    /// Replaces the log with the history behind a received snapshot. Real servers keep their older logs and snapshots;
+    /// sharing the leader's history models that, so that a later TRUNC always has something to truncate.
     ///
-    /// The snapshot is on disk already (`syncSnapshot`). Returns the end of the log now.
+    /// The snapshot is already on disk (`syncSnapshot`). Returns the new end of the log.
     pub(super) fn replace(&mut self, log: Log, tree: &DataTree) -> Position {
         self.synced = log.len();
         self.cut += 1;
@@ -239,14 +240,14 @@ impl Storage {
         let (from, mut tree) = self.snapshot.clone().unwrap_or_default();
         let mut ignored = Vec::new();
         for at in from..self.log.len() {
-            // Nobody waits for these results: the requests were answered or lost in an earlier life.
+            // The results are unused: the requests were answered or lost in an earlier incarnation.
             let _ = tree.apply(self.log.get(at), &mut ignored);
             ignored.clear();
         }
         tree
     }
 
-    /// What a crash leaves. Returns whether written records were lost.
+    /// Applies a crash. Returns whether written records were lost.
     pub(super) fn crash(&mut self, loss: Loss, random: &mut Random) -> bool {
         self.queue.clear();
         self.pending.clear();
@@ -267,7 +268,7 @@ impl Storage {
         let lost = keep < self.log.len();
         self.log.truncate(keep);
         self.cut += 1;
-        // What the kernel happened to write out is durable; what the snapshot has beyond it is not.
+        // The records that the kernel happened to write out are durable; a snapshot beyond them is not.
         self.synced = keep;
         self.snapshot = self.snapshot.take().filter(|(at, _)| *at <= keep);
         lost

@@ -18,21 +18,21 @@ pub(super) struct Node {
     pub(super) mzxid: Zxid,
     pub(super) pzxid: Zxid,
     pub(super) version: i32,
-    /// Grows by one per child created; clients see another number, see [`Node::stat`].
+    /// Incremented for each child created. Clients see a different number; see [`Node::stat`].
     pub(super) cversion: i32,
     pub(super) owner: SessionId,
     pub(super) children: BTreeSet<Path>,
-    /// What it adds to [`DataTree::digest`].
+    /// This node's contribution to [`DataTree::digest`].
     digest: u64,
 }
 
 impl Node {
-    /// `DigestCalculator.calculateDigest`, over what replicas must agree on.
+    /// `DigestCalculator.calculateDigest`, over the fields that replicas must agree on.
     fn seal(&mut self, path: &str) {
         self.digest = Fingerprint::of(&(path, &*self.data, self.version, self.owner));
     }
 
-    /// What clients see (`DataNode.copyStat`).
+    /// Returns the stat that clients see (`DataNode.copyStat`).
     pub(super) fn stat(&self) -> Stat {
         let children = self.children.len() as u32;
         Stat {
@@ -54,7 +54,7 @@ pub(super) enum WatchTable {
     Child,
 }
 
-/// Something that watches react to.
+/// A change that can trigger watches.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Change {
     pub(super) path: Path,
@@ -62,7 +62,7 @@ pub(super) struct Change {
     pub(super) table: WatchTable,
 }
 
-/// See the module.
+/// The in-memory znodes and sessions of a server.
 #[derive(Clone, Debug)]
 pub(super) struct DataTree {
     nodes: Arc<BTreeMap<Path, Node>>,
@@ -70,14 +70,14 @@ pub(super) struct DataTree {
     sessions: Arc<BTreeMap<SessionId, Span>>,
     /// `lastProcessedZxid`: the last transaction, or (e,0) once a leader of epoch e serves.
     last_processed: Zxid,
-    /// The last transaction and the digest of all.
+    /// The last applied transaction and the digest of the history up to it.
     applied: Position,
     bytes: u64,
     digest: u64,
 }
 
 impl Default for DataTree {
-    /// The nodes that every tree begins with.
+    /// Returns a tree with the built-in nodes.
     fn default() -> Self {
         let mut nodes = BTreeMap::from([(Path::from("/"), Node::default())]);
         for (path, parent, name) in [
@@ -101,7 +101,7 @@ impl Default for DataTree {
 }
 
 impl Hash for DataTree {
-    /// The digest of the history stands for the content.
+    /// Hashes the digest of the history in place of the content.
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.last_processed.hash(state);
         self.applied.hash(state);
@@ -113,7 +113,8 @@ impl DataTree {
         self.last_processed
     }
 
-    /// An activated leader counts its NEWLEADER as processed; a SNAP tells its receiver so (`setlastProcessedZxid`).
+    /// `setlastProcessedZxid`: an activated leader counts its NEWLEADER as processed, and a SNAP passes that on to its
+    /// receiver.
     pub(super) fn set_last_processed(&mut self, zxid: Zxid) {
         self.last_processed = zxid;
     }
@@ -122,13 +123,13 @@ impl DataTree {
         self.applied
     }
 
-    /// Digest of all znodes: path, data, version and owner. A sum over the nodes, so that a change costs one node
-    /// (`DataTree.getTreeDigest`).
+    /// Returns the digest of all znodes: path, data, version and owner. It is a sum over the nodes, so a change
+    /// rehashes only one (`DataTree.getTreeDigest`).
     pub(super) fn digest(&self) -> u64 {
         self.digest
     }
 
-    /// Roughly the size of a snapshot.
+    /// Returns the approximate size of a snapshot in bytes.
     pub(super) fn bytes(&self) -> u64 {
         self.bytes + NODE_BYTES * self.nodes.len() as u64 + SESSION_BYTES * self.sessions.len() as u64
     }
@@ -145,12 +146,12 @@ impl DataTree {
         self.ephemerals.get(&session).into_iter().flatten()
     }
 
-    /// Nodes that the session owns, counted in the tree itself.
+    /// Counts the nodes that the session owns by scanning the tree itself.
     pub(super) fn owned_by(&self, session: SessionId) -> u32 {
         self.nodes.values().filter(|node| node.owner == session).count() as u32
     }
 
-    /// `processTxn`. What watches react to goes to `changes`, in the order of the events.
+    /// `processTxn`. Appends the changes that can trigger watches to `changes`, in event order.
     pub(super) fn apply(&mut self, proposal: &Proposal, changes: &mut Vec<Change>) -> Result<OpResult, ZkError> {
         let txn = proposal.txn();
         self.last_processed = txn.zxid;
@@ -221,7 +222,7 @@ impl DataTree {
         node.seal(path);
         self.digest = self.digest.wrapping_add(node.digest);
         let nodes = Arc::make_mut(&mut self.nodes);
-        // Replay over a tree that has the node already happens only when a defect made log and memory differ.
+        // The node can already exist only if a known bug made memory and log differ.
         match nodes.insert(path.clone(), node) {
             None => self.bytes += (path.len() + data.len()) as u64,
             Some(before) => self.digest = self.digest.wrapping_sub(before.digest),
@@ -265,7 +266,7 @@ impl DataTree {
         changes.push(Change { path: parent.into(), kind: WatchKind::ChildrenChanged, table: WatchTable::Child });
     }
 
-    /// `DataTree.killSession`: what the transaction lists, and what the session owns here beyond that.
+    /// `DataTree.killSession`: deletes the nodes that the transaction lists, and any others that the session owns here.
     fn kill_session(&mut self, txn: &Txn, listed: &[Path], changes: &mut Vec<Change>) {
         Arc::make_mut(&mut self.sessions).remove(&txn.session);
         let mut paths: BTreeSet<Path> = self.ephemerals.get(&txn.session).cloned().unwrap_or_default();
@@ -276,7 +277,7 @@ impl DataTree {
     }
 }
 
-/// Parent and name of an absolute path; nothing for `/` and for what is no path.
+/// Splits an absolute path into parent and name. Returns `None` for `/` and for invalid paths.
 pub(super) fn split(path: &str) -> Option<(&str, &str)> {
     match path.rsplit_once('/')? {
         (_, "") => None,
@@ -285,7 +286,7 @@ pub(super) fn split(path: &str) -> Option<(&str, &str)> {
     }
 }
 
-/// A node without path and data in a snapshot: stat, ACL reference, lengths.
+/// Size of a node in a snapshot without path and data: stat, ACL reference, lengths.
 const NODE_BYTES: u64 = 80;
-/// Id and timeout.
+/// Size of a session in a snapshot: id and timeout.
 const SESSION_BYTES: u64 = 12;

@@ -1,4 +1,4 @@
-//! `WatchManager`: which connections watch which nodes. A watch fires once and goes with its connection.
+//! `WatchManager`: the connections that watch each node. A watch fires once, and is removed with its connection.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,7 +6,7 @@ use super::tree::{Change, WatchTable};
 use crate::id::ConnId;
 use crate::zk::protocol::{Path, WatchKind};
 
-/// See the module.
+/// A server's data and child watches, indexed by path and by connection.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Watches {
     data: BTreeMap<Path, BTreeSet<ConnId>>,
@@ -33,13 +33,13 @@ impl Watches {
         }
     }
 
-    /// Takes the watches that `changes` fire, in the order in which their events go out.
+    /// Removes and returns the watches that `changes` trigger, in the order their events are sent.
     pub(super) fn trigger(&mut self, changes: &[Change]) -> Vec<(ConnId, Path, WatchKind)> {
         let mut fired = Vec::new();
         if self.by_conn.is_empty() {
             return fired;
         }
-        // Who has a data and a child watch on a deleted node hears of it once.
+        // A connection with both a data and a child watch on a deleted node is notified once.
         let mut heard: (Option<&Path>, BTreeSet<ConnId>) = (None, BTreeSet::new());
         for change in changes {
             let Some(conns) = self.table(change.table).remove(&change.path) else { continue };

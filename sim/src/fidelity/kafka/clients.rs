@@ -1,4 +1,5 @@
-//! What producers and consumers of a simulated run meet, as the lab's clients note it.
+//! The outages and errors that producers and consumers see in a simulated run, recorded as the lab's clients record
+//! them.
 
 use std::collections::BTreeMap;
 
@@ -8,9 +9,9 @@ use models::time::{Instant, Span};
 use super::story::Producer;
 use crate::fidelity::simulate::ms;
 
-/// Gaps count that end this long before the fault or later.
+/// A gap counts if it ends no earlier than this long before the fault.
 const BEFORE: Span = Span::from_secs(5);
-/// A consumer notes gaps that are longer.
+/// A consumer records only gaps longer than this.
 const NOTED: Span = Span::from_secs(1);
 
 /// A producer's acknowledgements and failures.
@@ -18,7 +19,7 @@ const NOTED: Span = Span::from_secs(1);
 pub(super) struct Produced {
     last: Option<Instant>,
     last_of: BTreeMap<TopicPartition, Instant>,
-    /// The first acknowledgement of each partition after the heal.
+    /// The first acknowledgement of each partition after the fault ended.
     first_after: BTreeMap<TopicPartition, Instant>,
     story: Producer,
 }
@@ -44,7 +45,8 @@ impl Produced {
         }
     }
 
-    /// When the last of so many partitions acknowledged its first record after the heal.
+    /// Returns the time at which the last of `partitions` partitions acknowledged its first record after the fault
+    /// ended.
     pub(super) fn written(&self, partitions: usize) -> Option<Instant> {
         self.first_after.values().copied().max().filter(|_| self.first_after.len() == partitions)
     }
@@ -54,7 +56,7 @@ impl Produced {
     }
 }
 
-/// When a consumer got records.
+/// The gaps in a consumer's records.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Consumed {
     last: Option<Instant>,

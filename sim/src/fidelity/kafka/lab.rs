@@ -1,4 +1,4 @@
-//! A measured run, as the rig wrote it.
+//! A run measured on a real cluster, in the format that the test rig wrote.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use super::story::{AfterHeal, Clients, Site, Story, Znodes};
 /// The `schema` of such runs.
 pub const SCHEMA: &str = "kafka-run/1";
 
-/// The supervisor of the rig starts a broker this long after it has exited, ms.
+/// Delay after which the rig's supervisor restarts a broker that has exited, in ms.
 const RESTART_AFTER: f64 = 5_000.0;
 
 /// A measured run.
@@ -18,31 +18,31 @@ const RESTART_AFTER: f64 = 5_000.0;
 pub struct KafkaRun {
     /// `TOPOLOGY/FAULT[-SECONDS][@SITE]`, and further words: runs of the same name are compared together.
     pub case: String,
-    /// Several runs shared a cluster: which of them it was, from 1 on.
+    /// The run's position, from 1, among several runs on the same cluster.
     #[serde(default)]
     pub nth_in_cluster: Option<u32>,
-    /// The releases.
+    /// The software versions.
     pub versions: Versions,
-    /// Who stood where.
+    /// The placement of brokers and servers.
     pub topology: Placement,
-    /// Settings of brokers under their real names, of ZooKeeper servers and of the load.
+    /// Broker properties under their real names, and the settings of the ZooKeeper servers and the load.
     pub parameters: BTreeMap<String, Value>,
     /// The broker that was the controller when the fault began.
     pub controller0: u8,
-    /// The ZooKeeper server that led then.
+    /// The ZooKeeper leader when the fault began.
     pub zk_leader0: u8,
     /// The broker that the fault hit, if it hit one.
     #[serde(default)]
     pub victim: Option<u8>,
-    /// How long acknowledgements took before the fault.
+    /// Acknowledgement latency before the fault.
     #[serde(default)]
     ack_before_fault_ms: Latency,
     t_fault: f64,
     t_heal: f64,
-    /// When the victim ended itself during the fault, each time.
+    /// The times at which the victim exited during the fault.
     #[serde(default)]
     deaths: Vec<f64>,
-    /// Brokers that had exited after the heal, with the time after it.
+    /// Brokers that exited after the fault ended, with the time since its end.
     #[serde(default)]
     supervisor_restarts: Vec<(f64, u8)>,
     recovered: bool,
@@ -56,27 +56,27 @@ pub struct KafkaRun {
     after_heal_ms: AfterHeal,
 }
 
-/// The releases of a run.
+/// The software versions of a run.
 #[derive(Clone, Debug, Deserialize)]
 pub struct Versions {
-    /// Kafka's.
+    /// The Kafka version.
     pub kafka: String,
-    /// ZooKeeper's.
+    /// The ZooKeeper version.
     pub zookeeper: String,
 }
 
-/// Where brokers and servers stood, by id.
+/// The site of each broker and server, by id.
 #[derive(Clone, Debug, Deserialize)]
 pub struct Placement {
     /// Brokers.
     pub brokers: BTreeMap<u8, Site>,
     /// ZooKeeper servers.
     pub zookeepers: BTreeMap<u8, Site>,
-    /// One way between the sites, ms.
+    /// One-way latency between the sites, in ms.
     pub one_way_ms: f64,
 }
 
-/// ms; 0 where it was not measured.
+/// Latency in ms; 0 if it was not measured.
 #[derive(Clone, Copy, Debug, Default, Deserialize)]
 struct Latency {
     p99: f64,
@@ -84,7 +84,7 @@ struct Latency {
 
 #[derive(Clone, Debug, Deserialize)]
 struct ControllerCount {
-    /// From, to, and the sum in between, where it was not 1.
+    /// Intervals in which the sum was not 1: start, end and sum.
     not_one: Vec<(f64, f64, u32)>,
 }
 
@@ -100,49 +100,49 @@ struct RawZnodes {
     isr_shrinks: u64,
     isr_expands: u64,
     leader_changes: u64,
-    /// When, what, and the broker or the path.
+    /// Events as (time, type, broker or path).
     events: Vec<(f64, String, Value)>,
 }
 
 #[derive(Clone, Debug, Deserialize)]
 struct ZooKeeperStates {
     quorum_lost_ms: Option<f64>,
-    /// When which server came to answer what on its client port.
+    /// State changes seen on the client ports, as (time, server, state).
     #[serde(default)]
     states: Vec<(f64, u8, String)>,
 }
 
-/// How long the starts of processes took on the lab's busy machine, ms: servers until they listen, brokers until they register or
-/// exit.
+/// Startup times of processes on the lab's loaded machine, in ms: until a server listens, or until a broker registers
+/// or exits.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Starts {
-    /// Of brokers that the rig itself started at the end of the fault.
+    /// Brokers that the rig itself started at the end of the fault.
     pub brokers: BTreeMap<u8, f64>,
-    /// Of ZooKeeper servers.
+    /// ZooKeeper servers.
     pub servers: BTreeMap<u8, f64>,
-    /// Of brokers that a supervisor started after they had exited, the median.
+    /// The median for brokers that a supervisor restarted after they had exited.
     pub later: Option<f64>,
 }
 
 impl Starts {
-    /// What each took at least.
+    /// Returns the shortest startup time.
     pub fn least(&self) -> Option<f64> {
         self.brokers.values().chain(self.servers.values()).chain(&self.later).copied().reduce(f64::min)
     }
 }
 
 impl KafkaRun {
-    /// The words of its case.
+    /// Returns the `/`-separated parts of the case name.
     pub fn words(&self) -> impl Iterator<Item = &str> {
         self.case.split('/')
     }
 
-    /// How long the fault lasted, ms.
+    /// Returns the duration of the fault in ms.
     pub fn duration_ms(&self) -> f64 {
         self.t_heal - self.t_fault
     }
 
-    /// How long the starts of its processes took.
+    /// Returns the startup times of its processes.
     pub fn starts(&self) -> Starts {
         let heal = self.duration_ms();
         let died = self.deaths.iter().filter_map(|at| Some((*at, self.victim?)));
@@ -157,7 +157,7 @@ impl KafkaRun {
         for broker in self.topology.brokers.keys().filter(|broker| self.is_started(**broker)) {
             starts.brokers.extend(took(heal, *broker).map(|took| (*broker, took)));
         }
-        // At the heal the rig starts a broker that is down, without waiting for its supervisor.
+        // When the fault ends, the rig starts a broker that is down without waiting for its supervisor.
         let again = exits.clone().filter(|(at, broker)| *at > heal || !self.is_started(*broker)).map(|(at, broker)| {
             let due = at + RESTART_AFTER;
             (if at < heal { due.min(heal) } else { due }, broker)
@@ -174,30 +174,29 @@ impl KafkaRun {
         starts
     }
 
-    /// Whether the rig started every broker at the end of the fault.
+    /// Returns whether the rig started every broker at the end of the fault.
     pub fn all_started_anew(&self) -> bool {
         self.topology.brokers.keys().all(|broker| self.is_started(*broker))
     }
 
-    /// Whether the fault cut the line between the sites, in one direction or both.
+    /// Returns whether the fault partitioned the sites, in one direction or both.
     pub fn cuts_line(&self) -> bool {
         self.words().any(|word| word.starts_with("cut-") || word.starts_with("oneway-"))
     }
 
-    /// Why the run says nothing of any release, if it does not.
+    /// Returns the reason the run is not representative of any version, if there is one.
     pub fn unfit(&self) -> Option<&'static str> {
         let is = |word: &str| self.words().any(|other| other == word);
-        (is("diskloop") && !is("ext4"))
-            .then_some("a full tmpfs cannot even be read where files have holes, unlike a disk")
+        (is("diskloop") && !is("ext4")).then_some("unlike a disk, a full tmpfs also fails reads of sparse files")
     }
 
-    /// Whether the rig itself started the broker at the end of the fault.
+    /// Returns whether the rig itself started the broker at the end of the fault.
     fn is_started(&self, broker: u8) -> bool {
         let is = |word: &str| self.words().any(|other| other.split('@').next() == Some(word));
         is("killall") || self.victim == Some(broker) && (is("killctl") || is("killplain") || is("diskfull"))
     }
 
-    /// What happened.
+    /// Returns the summary of the run's events.
     pub fn story(&self) -> Story {
         let sum = |is: fn(u32) -> bool| {
             let spans = self.controller_count.not_one.iter().filter(|(.., count)| is(*count));

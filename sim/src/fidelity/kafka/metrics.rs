@@ -1,14 +1,14 @@
-//! The measures that are taken of a run of Kafka.
+//! The metrics computed from a Kafka run.
 
 use std::collections::BTreeMap;
 
 use super::story::{Site, Story};
 use crate::fidelity::metrics::{self, Branch, Category, Measures};
 
-/// What is measured. What did not happen, or took no time, is missing.
+/// A metric of a Kafka run. It is absent if the event did not happen or took no time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Metric {
-    /// ZooKeeper has no quorum any more, ms after the fault.
+    /// ZooKeeper loses its quorum, ms after the fault.
     QuorumLost,
     /// ZooKeeper serves again, ms after the heal.
     QuorumServes,
@@ -22,9 +22,9 @@ pub enum Metric {
     Written,
     /// All of these, ms after the heal.
     Everything,
-    /// No controller was active, ms.
+    /// Time without an active controller, ms.
     NoController,
-    /// Two were or more, ms.
+    /// Time with two or more active controllers, ms.
     TwoControllers,
     /// Controllers elected.
     Controllers,
@@ -40,22 +40,22 @@ pub enum Metric {
     IsrExpansions,
     /// The longest time between two acknowledgements, default timeouts, ms.
     ProducerGap(Site),
-    /// The same of one partition, ms.
+    /// The same for a single partition, ms.
     PartitionGap(Site),
     /// Records that failed, default timeouts.
     Failed(Site),
-    /// The first failed record of the impatient producer, ms after the fault.
+    /// The first failed record of the producer with the 30 s timeout, ms after the fault.
     FirstFailed(Site),
-    /// Records that failed of the impatient producer.
+    /// Failed records of the producer with the 30 s timeout.
     FailedSoon(Site),
     /// The longest time without a record for the consumer, ms.
     ConsumerGap(Site),
-    /// Partitions of which a broker goes on telling clients an old state.
+    /// Partitions for which a broker keeps serving stale metadata to clients.
     Stale,
 }
 
 impl Metric {
-    /// Its words.
+    /// Returns the metric's name in reports.
     pub fn name(self) -> String {
         match self {
             Self::QuorumLost => "ZooKeeper loses its quorum (ms after fault)".to_owned(),
@@ -83,7 +83,7 @@ impl Metric {
         }
     }
 
-    /// Whether it counts things; the others are times.
+    /// Returns whether it is a count rather than a time.
     pub fn is_count(self) -> bool {
         matches!(
             self,
@@ -99,13 +99,13 @@ impl Metric {
         )
     }
 
-    /// Whether it tells how long something lasted, be it in records that failed meanwhile.
+    /// Returns whether it measures a duration, directly or as the number of records that failed meanwhile.
     fn is_duration(self) -> bool {
         !self.is_count() && self != Self::QuorumLost || matches!(self, Self::Failed(_) | Self::FailedSoon(_))
     }
 
-    /// Differences below this say nothing of runs whose times are exact to `resolution` ms. Records fail by batches, and those of the
-    /// measured runs held 16. ZooKeeper servers were asked for their state every 200 ms.
+    /// Returns the smallest meaningful difference for runs whose times are accurate to `resolution` ms. Records fail in
+    /// batches, which held 16 in the measured runs. ZooKeeper servers were polled every 200 ms.
     pub fn grain(self, resolution: f64) -> f64 {
         match self {
             Self::Failed(_) | Self::FailedSoon(_) => 16.0,
@@ -115,14 +115,15 @@ impl Metric {
         }
     }
 
-    /// Whether the lab's load made it late, so that the least value counts and not the median. The controller writes ISRs one request
-    /// after the other: after `cut-60` all were full 2, 10, 7 and 20 s after ZooKeeper served, at loads of 51, 71, 79 and 95.
+    /// Returns whether load on the lab machine delayed it, so that the minimum is used instead of the median. The
+    /// controller writes ISRs one request at a time: after `cut-60`, all were full 2, 10, 7 and 20 s after ZooKeeper
+    /// served, at loads of 51, 71, 79 and 95.
     pub fn may_be_late(self) -> bool {
         matches!(self, Self::IsrFull | Self::Everything)
     }
 }
 
-/// Takes the measures of a run.
+/// Computes the metrics of a run.
 pub fn measure(story: &Story) -> Measures {
     let mut numbers = BTreeMap::new();
     let mut put = |metric: Metric, value: Option<f64>| {
@@ -179,7 +180,7 @@ mod tests {
     use crate::fidelity::kafka::story::{Clients, Producer};
 
     #[test]
-    fn an_outage_is_not_judged_where_all_brokers_started_together_nor_are_the_records_that_it_cost() {
+    fn outages_and_failed_records_are_not_compared_if_all_brokers_started_together() {
         let impatient = Producer { failed: 900, ..Producer::default() };
         let clients = Clients { impatient, consumer_outage_ms: 60_000.0, ..Clients::default() };
         for all_started_anew in [false, true] {

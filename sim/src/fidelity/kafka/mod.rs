@@ -1,6 +1,6 @@
-//! Agreement with real Kafka: a stretch cluster of brokers and ZooKeeper servers whose runs were measured, and the same rig
-//! simulated. [`lab`] reads a run, [`rig`] builds its scenario, [`simulate`] runs it and tells what the lab would have noted, and
-//! [`metrics`] takes the measures.
+//! Validation against real Kafka: measured runs of a stretch cluster of brokers and ZooKeeper servers, compared with
+//! simulations of the same rig. [`lab`] reads a run, [`rig`] builds its scenario, [`simulate`] runs it and reports what
+//! the lab would have recorded, and [`metrics`] computes the metrics.
 
 pub mod lab;
 pub mod metrics;
@@ -11,7 +11,7 @@ pub mod story;
 mod clients;
 mod store;
 
-/// What was measured of Kafka 3.6.2 on ZooKeeper 3.8.2 and 3.8.4 (each run says which), condensed to what the metrics need; the format is that of the raw
-/// measurements. Some runs come from an overloaded machine, which delays what brokers do after a heal; `ack_before_fault_ms` tells them
-/// from the others, whose median is 60 to 75 ms.
+/// Measurements of Kafka 3.6.2 on ZooKeeper 3.8.2 and 3.8.4 (each run names its version), in the raw format but reduced
+/// to what the metrics need. Some runs come from an overloaded machine, which delays the brokers' recovery.
+/// `ack_before_fault_ms` distinguishes them from the others, whose median is 60 to 75 ms.
 pub const KAFKA_3_6_2: &str = include_str!("../../../data/kafka-3.6.2.jsonl");

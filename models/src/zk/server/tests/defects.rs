@@ -1,11 +1,12 @@
-//! The known defects: with the switch on the real failure comes back, with it off it does not.
+//! Known bugs: each real failure reproduces with its flag on, and not with it off.
 
 use super::*;
 
-/// Runs a script at every moment of a synchronisation: with the defect some of them must break a law, without it none.
+/// Runs a script at every moment of a synchronisation. With the bug some runs must violate an invariant; without it
+/// none may.
 fn check(defects: &[Defect], script: fn(&[Defect], u64) -> Vec<String>) {
     let sweep = |defects: &[Defect]| -> Vec<String> { (0..1_200).flat_map(|step| script(defects, step)).collect() };
-    assert_eq!(sweep(&[]), Vec::<String>::new(), "repaired");
+    assert_eq!(sweep(&[]), Vec::<String>::new(), "without the bug");
     assert_ne!(sweep(defects), Vec::<String>::new(), "with {defects:?}");
 }
 
@@ -39,10 +40,10 @@ fn follower_wins_with_an_epoch_it_has_no_history_of(defects: &[Defect], step: u6
     let mut e = Ensemble::new(3, 1, defects);
     e.ms(1_000);
     e.dial(0, 2);
-    // With something in common the leader sends a DIFF; a snapshot would be synced first in either version.
+    // With a common prefix the leader sends a DIFF; a snapshot would be synced first in either version.
     assert!(e.ask(0, create("/a")).is_ok());
     e.h.crash(0, Loss::Memory);
-    // How much of an unsynced tail survives a power loss is drawn from the process's stream: other draws for other steps.
+    // The surviving part of an unsynced tail comes from the process's random stream, so advance that by step.
     (0..step % 5).for_each(|_| e.h.crash(0, Loss::PageCache));
     (0..4).for_each(|n| assert!(e.ask(0, create(&format!("/c{n}"))).is_ok()));
     e.h.crash(2, Loss::Memory);
@@ -67,8 +68,8 @@ fn zookeeper_4643_a_committed_transaction_is_truncated() {
     check(&[Defect::NewLeaderAckBeforeSync], follower_wins_with_an_epoch_it_has_no_history_of);
 }
 
-/// How many of so many writes hang although a quorum has logged them: one follower's link is slow, another one re-joins the
-/// leader that never stepped down and is synchronised with the outstanding write.
+/// Counts the writes that hang although a quorum has logged them. One follower's link is slow, while another rejoins
+/// the established leader and is synchronised with the outstanding write.
 fn swallowed_acks(defects: &[Defect], writes: usize) -> usize {
     let mut e = Ensemble::new(4, 1, defects);
     e.ms(1_000);
@@ -97,8 +98,8 @@ fn zookeeper_4685_an_ack_of_a_proposal_is_swallowed_and_the_write_hangs() {
     let both = [Defect::AckOvertakesNewLeader, Defect::NewLeaderAckBeforeSync];
     assert_eq!(swallowed_acks(&[], 40), 0);
     assert!(swallowed_acks(&both[..1], 40) > 0, "also when the log is written first");
-    // Each of the two threads waits for a core once, of 20 ms at the longest, and the sync thread for the disk, 0.5 ms: it is first
-    // 86 times of 400. It would be 64 times if it waited twice, and 170 if the main thread did.
+    // Each of the two threads waits once for a core (at most 20 ms), and the sync thread also waits 0.5 ms for the
+    // disk. It wins 86 times out of 400. That would be 64 if it waited twice, and 170 if the main thread did.
     let swallowed = swallowed_acks(&both, 400);
     assert!((74..=110).contains(&swallowed), "{swallowed} of 400");
 }
@@ -107,12 +108,12 @@ fn zookeeper_4685_an_ack_of_a_proposal_is_swallowed_and_the_write_hangs() {
 fn zookeeper_4712_a_surviving_sync_thread_makes_log_and_memory_differ() {
     let broken = |defects: &[Defect]| (0..400).find(|seed| !chaos(*seed, defects).broken.is_empty());
     assert!(broken(&[Defect::SyncThreadSurvivesShutdown]).is_some());
-    // All together they break laws, never the model.
+    // With all bugs enabled, invariants are violated but the model never panics.
     assert!(broken(Defect::ALL).is_some());
     (0..100).for_each(|seed| drop(chaos(seed, Defect::ALL)));
 }
 
-/// How often a follower goes LOOKING again after 30 restarts while a client writes.
+/// Counts a follower's extra returns to LOOKING over 30 restarts while a client writes.
 fn restarts_of_a_learner_under_load(defects: &[Defect]) -> usize {
     let mut random = Random::new(1, crate::random::Purpose::Workload, 0);
     let mut e = Ensemble::new(3, 1, defects);

@@ -1,4 +1,4 @@
-//! Elections, cuts and crashes, with the times that were measured on real ensembles.
+//! Elections, network partitions and crashes, checked against times measured on real ensembles.
 
 use super::*;
 
@@ -9,7 +9,7 @@ fn writes(e: &mut Ensemble, client: u16, prefix: &str, count: u32) {
 }
 
 #[test]
-fn a_clean_election_takes_the_finalize_wait_and_writes_reach_everybody() {
+fn a_clean_election_takes_the_finalize_wait_and_writes_reach_all_servers() {
     let mut e = Ensemble::new(4, 2, &[]);
     e.ms(1000);
     assert_eq!(e.leader(), Some(3));
@@ -26,7 +26,7 @@ fn a_clean_election_takes_the_finalize_wait_and_writes_reach_everybody() {
 }
 
 #[test]
-fn an_even_split_stops_everybody_and_heals_without_losing_a_session() {
+fn an_even_split_stops_all_servers_and_heals_without_losing_a_session() {
     let mut e = Ensemble::new(4, 2, &[]);
     e.ms(1000);
     e.dial(0, 3);
@@ -66,7 +66,7 @@ fn an_even_split_stops_everybody_and_heals_without_losing_a_session() {
 }
 
 #[test]
-fn a_majority_goes_on_and_expires_the_far_session() {
+fn a_majority_keeps_serving_and_expires_the_far_session() {
     let mut e = Ensemble::new(3, 2, &[]);
     e.ms(1000);
     e.dial(0, 2);
@@ -92,7 +92,7 @@ fn a_majority_goes_on_and_expires_the_far_session() {
 }
 
 #[test]
-fn a_minority_leader_is_replaced_and_its_tail_is_cut() {
+fn a_minority_leader_is_replaced_and_its_tail_is_truncated() {
     let mut e = Ensemble::new(3, 2, &[]);
     e.ms(1000);
     e.dial(0, 2);
@@ -136,7 +136,7 @@ fn a_killed_leader_is_replaced_within_a_second_and_comes_back() {
 }
 
 #[test]
-fn acknowledged_writes_survive_power_loss_of_everybody() {
+fn acknowledged_writes_survive_power_loss_on_all_servers() {
     let mut e = Ensemble::new(3, 1, &[]);
     e.ms(1000);
     e.dial(0, 0);
@@ -148,7 +148,7 @@ fn acknowledged_writes_survive_power_loss_of_everybody() {
                 (e.send(0, create(&path)), path)
             })
             .collect();
-        // Some are still under way.
+        // Some writes are still in flight.
         e.h.run_for(Span::from_us(3_200 + 300 * round));
         acknowledged
             .extend(sent.into_iter().filter(|(xid, _)| e.reply(0, *xid).is_some_and(|r| r.is_ok())).map(|s| s.1));

@@ -1,4 +1,4 @@
-//! An ensemble with clients on perfect streams.
+//! Tests of an ensemble with clients, over lossless streams.
 
 mod defects;
 mod ensemble;
@@ -23,7 +23,7 @@ use crate::world::{Ctx, In, Message, Timer, ZK_CLIENT_PORT};
 use crate::zk::config::ZooKeeperConfig;
 use crate::zk::protocol::{ClientMessage, CreateMode, Op, OpResult, ZkError};
 
-/// Either kind of process; the harness knows one type.
+/// A server or a client; the harness needs a single process type.
 #[derive(Clone)]
 pub(super) enum Node {
     Server(Box<Server>),
@@ -44,7 +44,7 @@ pub(super) struct Client {
     received: Vec<ClientMessage>,
 }
 
-/// Not a message of the world: how a test makes a client act.
+/// Server timers reused as signals that make a test client act.
 const DIAL: Timer = Timer::ZkServer(ZkServerTimer::LeaderDeadline);
 const PING: Timer = Timer::ZkServer(ZkServerTimer::SessionExpiry);
 
@@ -87,7 +87,7 @@ impl Client {
                     ctx.set_timer(Span::from_secs(3), PING);
                 }
             }
-            // The test's own orders come as datagrams from the client to itself.
+            // The test's commands arrive as datagrams.
             Input::Datagram { from, message: Message::Zk(message) } => match *message {
                 ClientMessage::Pong => {
                     if let Some(old) = self.conn.take() {
@@ -142,12 +142,12 @@ pub(super) struct Ensemble {
 
 impl Ensemble {
     pub(super) fn new(servers: u16, clients: u16, defects: &[Defect]) -> Self {
-        // ZOOKEEPER-4685 is a race between threads: it needs some that wait.
+        // ZOOKEEPER-4685 is a race between threads, so it needs a scheduling delay.
         let races = defects.contains(&Defect::AckOvertakesNewLeader);
         Self::busy(servers, clients, defects, if races { Span::from_ms(20) } else { Span::ZERO })
     }
 
-    /// On machines where threads wait for a core.
+    /// Builds an ensemble on machines where threads wait for a core.
     pub(super) fn busy(servers: u16, clients: u16, defects: &[Defect], thread_delay: Span) -> Self {
         let ensemble: BTreeMap<Sid, ProcessId> = (0..servers).map(|n| (Sid(n as u8 + 1), ProcessId(n))).collect();
         let ensemble = Arc::new(ensemble);
@@ -193,7 +193,7 @@ impl Ensemble {
         );
     }
 
-    /// The client drops its connection and goes to a server.
+    /// Makes the client drop its connection and connect to a server.
     pub(super) fn dial(&mut self, n: u16, server: u16) {
         self.order(n, server, ClientMessage::Pong);
         self.ms(20);
@@ -236,13 +236,13 @@ impl Ensemble {
         a.iter().for_each(|&x| b.iter().for_each(|&y| self.h.release(x, y)));
     }
 
-    /// When a server first took `role` after `since`.
+    /// Returns the time a server first took `role` after `since`.
     pub(super) fn role_at(&self, id: u16, role: ZkRole, since: Instant) -> Option<Instant> {
         let taken = |what: &Observation| matches!(what, Observation::ZkRole { role: taken, .. } if *taken == role);
         self.h.observed.iter().find(|o| o.process == ProcessId(id) && o.at >= since && taken(&o.what)).map(|o| o.at)
     }
 
-    /// Milliseconds from `since` to when a server took `role`.
+    /// Returns the milliseconds from `since` until a server took `role`.
     pub(super) fn role_after(&self, id: u16, role: ZkRole, since: Instant) -> u64 {
         self.role_at(id, role, since).map_or(u64::MAX, |at| at.since(since).as_ms())
     }
@@ -251,7 +251,7 @@ impl Ensemble {
         (0..self.servers).find(|&id| matches!(self.server(id).role, Role::Leading(_)) && self.server(id).is_serving())
     }
 
-    /// Every running server holds the same tree and its log ends there.
+    /// Asserts that every running server has the same tree and that its log ends there.
     pub(super) fn assert_agreement(&self, running: &[u16]) {
         let expected = self.server(running[0]).tree.applied();
         for &id in running {
@@ -272,7 +272,7 @@ pub(super) fn create_as(path: &str, mode: CreateMode) -> Op {
     Op::Create { path: path.into(), data: "".into(), mode }
 }
 
-/// The laws of ZooKeeper's servers that an ensemble has broken, with what happened.
+/// Returns the violations of ZooKeeper's server invariants in the observations.
 pub(super) fn broken_laws(observed: &[crate::observation::Observed]) -> Vec<String> {
     let is_server = |o: &&crate::observation::Observed| matches!(o.what, Observation::ZkLoaded { .. });
     let servers = observed.iter().filter(is_server).map(|o| o.process.0 + 1).max().unwrap_or(0);
@@ -286,7 +286,7 @@ pub(super) fn broken_laws(observed: &[crate::observation::Observed]) -> Vec<Stri
     broken.collect()
 }
 
-/// An ensemble without Kafka.
+/// Returns the checker configuration for an ensemble without Kafka.
 fn facts(servers: u16) -> Facts {
     let kinds = (1..=servers).map(|sid| ProcessKind::ZooKeeper(Sid(sid as u8)));
     Facts {
@@ -317,13 +317,13 @@ fn facts(servers: u16) -> Facts {
     }
 }
 
-/// What came of [`chaos`].
+/// The result of [`chaos`].
 pub(super) struct Chaos {
     pub(super) broken: Vec<String>,
     pub(super) acknowledged: usize,
 }
 
-/// Three servers under random crashes and cuts, then a quiet minute and a half in which everything must heal.
+/// Runs three servers under random crashes and network partitions, then allows 90 s for recovery.
 pub(super) fn chaos(seed: u64, defects: &[Defect]) -> Chaos {
     let mut random = Random::new(seed, crate::random::Purpose::Schedule, 0);
     let mut e = Ensemble::new(3, 1, defects);

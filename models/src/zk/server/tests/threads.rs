@@ -1,4 +1,4 @@
-//! What threads that wait for a core change: hand-overs that the real code makes, in its order.
+//! The effects of thread scheduling delays on the hand-overs that the real code makes, in its order.
 
 use super::*;
 use crate::zk::server::LearnerPhase;
@@ -6,9 +6,9 @@ use crate::zk::server::LearnerPhase;
 const DELAY: Span = Span::from_ms(128);
 
 #[test]
-fn the_own_vote_counts_once_the_threads_on_its_way_have_handed_it_on() {
+fn a_servers_own_vote_counts_only_after_passing_through_its_threads() {
     let mut e = Ensemble::busy(3, 0, &[], DELAY);
-    // Nobody else is there: what comes is the own vote.
+    // The other servers are down, so the only notification is the server's own vote.
     e.h.crash(1, Loss::Memory);
     e.h.crash(2, Loss::Memory);
     e.h.run_for(Span::from_us(100));
@@ -19,14 +19,13 @@ fn the_own_vote_counts_once_the_threads_on_its_way_have_handed_it_on() {
     assert!(e.server(0).arriving.is_empty());
     let waits_again =
         |e: &Ensemble| matches!(&e.server(0).role, Role::Looking(l) if l.timer.is_some() && l.queue.is_empty());
-    assert!(waits_again(&e), "the electing thread has taken it and waits anew");
+    assert!(waits_again(&e), "the election thread has processed it and waits again");
 }
 
-/// Without a quorum two servers that hear each other send again together: neither's notification comes before the other's own
-/// time-out, which it would put off by a whole interval. 206 of 258 measured intervals of 0.4 to 12.8 s ended
-/// like that.
+/// Without a quorum, two connected servers resend in step: neither's notification arrives before the other's timeout,
+/// which it would postpone by a whole interval. 206 of 258 measured intervals of 0.4 to 12.8 s ended that way.
 #[test]
-fn servers_of_one_site_send_again_in_step() {
+fn servers_of_one_site_resend_in_step() {
     let mut e = Ensemble::busy(4, 0, &[], DELAY);
     let (mut in_step, mut seen) = (0, 0);
     for _ in 0..40 {
@@ -45,7 +44,7 @@ fn servers_of_one_site_send_again_in_step() {
                 if now == *last {
                     continue;
                 }
-                // The first one was not seen from its beginning.
+                // The first interval was not observed from its start.
                 if *last > Span::from_ms(400) {
                     seen += 1;
                     in_step += u32::from(e.h.now().since(*began) < *last + Span::from_ms(50));
@@ -64,7 +63,7 @@ fn a_leader_keeps_its_learners_until_its_threads_have_ended() {
     e.ms(5_000);
     let mut seen = 0;
     for round in 0..10 {
-        let Some(leader) = e.leader() else { panic!("nobody leads in round {round}") };
+        let Some(leader) = e.leader() else { panic!("no leader in round {round}") };
         let partner = if leader == 3 { 2 } else { 3 };
         let far: Vec<u16> = (0..4).filter(|id| ![leader, partner].contains(id)).collect();
         e.hold_between(&far, &[leader, partner]);
@@ -85,7 +84,7 @@ fn a_leader_keeps_its_learners_until_its_threads_have_ended() {
     assert!(seen > 50, "{seen}");
 }
 
-/// Each packet of a synchronisation finds the thread that reads it asleep, on either side.
+/// During synchronisation, each packet has to wake the reading thread on either side.
 #[test]
 fn a_busy_machine_is_slower_to_join_and_still_joins() {
     let joins_after = |delay: Span| {
@@ -106,12 +105,12 @@ fn a_busy_machine_is_slower_to_join_and_still_joins() {
         taken.iter().sum::<u64>() / taken.len() as u64
     };
     let (idle, busy) = (joins_after(Span::ZERO), joins_after(DELAY));
-    // Eleven waits of its process's first time, which are five each, of 4 ms in the mean.
+    // Eleven steps, each taking five waits in a fresh process, with a mean wait of 4 ms.
     assert!(idle < 20 && (40..=400).contains(&busy), "{idle} ms, {busy} ms");
 }
 
-/// `Leader`'s constructor binds the port long before its acceptor runs. A learner that is early waits there, and only one that dials
-/// before the election was won is refused, which costs it `leaderConnectDelayDuringRetryMs`.
+/// `Leader`'s constructor binds the port long before its acceptor runs, so an early learner waits in the backlog. Only
+/// one that connects before the election is won is refused, which costs it `leaderConnectDelayDuringRetryMs`.
 #[test]
 fn a_new_leader_refuses_no_learner_and_reads_nothing_before_its_acceptor_runs() {
     let mut waited = 0;
@@ -119,11 +118,11 @@ fn a_new_leader_refuses_no_learner_and_reads_nothing_before_its_acceptor_runs() 
         let Some(leader) = (0..3).find(|id| matches!(e.server(*id).role, Role::Leading(_))) else { return };
         let Role::Leading(role) = &e.server(leader).role else { return };
         if !role.accepting {
-            assert!(role.handlers.values().all(|handler| handler.sid.is_none()), "nobody has accepted it yet");
+            assert!(role.handlers.values().all(|handler| handler.sid.is_none()), "no connection has been accepted yet");
             waited += role.handlers.len();
         }
     });
-    assert!(waited > 20, "{waited}: learners are connected before anybody accepts them");
+    assert!(waited > 20, "{waited}: learners connect before the acceptor runs");
 }
 
 /// `Learner.connectToLeader`: `LeaderConnector` is a thread of its own, and the main thread waits for it.
@@ -140,13 +139,13 @@ fn a_learner_dials_from_a_thread_of_its_own_and_introduces_itself_from_the_main_
     assert!(before > 20 && between > 20, "{before} and {between}: each of the two threads waits for a core");
 }
 
-/// Looks at an ensemble of three every 100 us while it elects a leader, ten times over.
-fn each_election(mut look: impl FnMut(&Ensemble)) {
+/// Calls `inspect` every 100 us during ten elections in an ensemble of three.
+fn each_election(mut inspect: impl FnMut(&Ensemble)) {
     let mut e = Ensemble::busy(3, 0, &[], DELAY);
     for _ in 0..10 {
         for _ in 0..20_000 {
             e.h.run_for(Span::from_us(100));
-            look(&e);
+            inspect(&e);
         }
         assert!(e.leader().is_some(), "all threads have run in two seconds");
         (0..3).for_each(|id| e.h.crash(id, Loss::Memory));
@@ -166,7 +165,8 @@ fn most_waits_for_a_core_are_short_and_some_are_long() {
     assert!(waits[9_999] > DELAY / 2 && waits[9_999] <= DELAY, "{}", waits[9_999]);
 }
 
-/// A follower's sync thread sleeps until something is queued for it. Which of two followers is the last is left to their machines.
+/// A follower's sync thread sleeps until something is queued, so scheduling decides which of two followers acknowledges
+/// last.
 #[test]
 fn a_followers_sync_thread_has_to_wake_and_either_follower_may_be_the_last() {
     let last_acks = |delay: Span| {
@@ -190,13 +190,13 @@ fn a_followers_sync_thread_has_to_wake_and_either_follower_may_be_the_last() {
     };
     let (_, idle) = last_acks(Span::ZERO);
     let (last, busy) = last_acks(DELAY);
-    // The longer one of two waits of 4 ms in the mean.
+    // The longer of two waits with a mean of 4 ms.
     assert!(busy > idle + Span::from_ms(5) && busy < idle + Span::from_ms(10), "{idle} and {busy}");
     assert!(last.iter().all(|count| *count >= 25), "{last:?}");
 }
 
-/// A read that times out ends a little late, as the timer of `poll` has slack: a follower that has just heard of a commit goes
-/// LOOKING 10,005 to 10,010 ms later.
+/// A read times out slightly late because of the timer slack of `poll`: a follower goes LOOKING 10,005 to 10,010 ms
+/// after the last commit it received.
 #[test]
 fn a_follower_gives_up_its_leader_a_little_after_the_sync_limit() {
     let mut after = Vec::new();

@@ -1,4 +1,4 @@
-//! What operations do and which watches they fire.
+//! The results of znode operations, and the watches they fire.
 
 use super::*;
 use crate::zk::protocol::{ANY_VERSION, WatchKind};
@@ -90,7 +90,7 @@ fn a_multi_happens_as_a_whole_or_not_at_all() {
     e.assert_agreement(&[0, 1, 2]);
 }
 
-/// Watches to set, what then happens, and the events.
+/// The watches to set, the operation to run, and the expected events.
 type Row<'a> = (&'a [&'a str], Op, Vec<(String, WatchKind)>);
 
 #[test]
@@ -169,7 +169,7 @@ fn everything_behind_a_write_waits_for_it_and_a_moved_session_is_disowned() {
     let mut e = served();
     let ephemeral = create_as("/mine", CreateMode::Ephemeral);
     assert!(e.ask(0, ephemeral).is_ok());
-    // Without a quorum the write hangs, and the ping behind it with it.
+    // Without a quorum the write hangs, and so does the ping behind it.
     e.hold_between(&[0], &[1, 2]);
     let before = e.client(0).received.len();
     e.send(0, create("/late"));
