@@ -1,13 +1,14 @@
 name: acks-1-loss
 description: |-
-  acks=1 promises nothing that outlives the leader. The WAN is lost for six seconds; in that time a leader goes on
-  acknowledging what only its own site has, and loses power. The next leader is taken from the in-sync replicas, which still
-  hold Frankfurt's, and what those never fetched is gone. The scenario permits no loss, so that a run shows it.
+  With acks=1, acknowledged records do not survive the loss of their leader. The WAN is down for six seconds, during
+  which London's leaders acknowledge records that only London has, and then lose power. Frankfurt's replicas are still
+  in the ISR and take over, so the records they never fetched are lost. The scenario permits no loss, so that a run
+  reports it.
 base: stretch-cluster
 cluster:
   kafka:
     options:
-      # Left at their defaults.
+      # Empty values remove what the base sets.
       offsets.topic.replication.factor:
       log.dirs:
       num.recovery.threads.per.data.dir:

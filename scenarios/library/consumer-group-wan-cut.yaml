@@ -1,14 +1,14 @@
 name: consumer-group-wan-cut
 description: |-
-  Consumer groups on the stretch cluster while the line between the sites is cut for one minute. A commit needs three of four
-  replicas of its partition of __consumer_offsets, so nothing is committed during the cut; members that are cut off from their
-  coordinator are removed after 45 s, and go on with what they had until they hear of it. After the cut both groups are whole
-  again and no acknowledged position is lost.
+  Consumer groups on the stretch cluster during a one-minute network partition between the sites. An offset commit
+  needs three of the four replicas of its __consumer_offsets partition, so nothing is committed during that minute.
+  Members that cannot reach their coordinator are removed after 45 s, but keep their assignment until they find out.
+  Afterwards both groups recover, and no acknowledged offset commit is lost.
 base: stretch-cluster
 cluster:
   kafka:
     options:
-      # Left at their defaults.
+      # Empty values remove what the base sets.
       log.dirs:
       num.recovery.threads.per.data.dir:
       num.io.threads:

@@ -1,12 +1,12 @@
 name: controller-host-crash
 description: |-
-  The host of the controller loses power for a minute, and with it what its page cache held. Its session expires, another
-  broker becomes controller, and the broker comes back with a shorter log.
+  The controller's host loses power for a minute, and its page cache is lost. Its session expires, another broker
+  becomes controller, and the broker returns with a shorter log.
 base: stretch-cluster
 cluster:
   kafka:
     options:
-      # Left at their defaults.
+      # Empty values remove what the base sets.
       offsets.topic.replication.factor:
       log.dirs:
       num.recovery.threads.per.data.dir:

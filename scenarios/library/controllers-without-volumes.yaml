@@ -1,9 +1,10 @@
 name: controllers-without-volumes
 description: |-
-  Controller 101 is down while a broker dies and others take over its partitions. Then the two controllers that know of it go down as
-  well. Controller 102 comes back without its volume, and 101 with its old one. `controller.quorum.voters` names ids, not disks: the two are
-  a majority and elect 101, and what the quorum had committed meanwhile is gone. Brokers that know more than their new leader exit.
-  `dynamic-quorum-without-volumes` is the same with voters that can change.
+  A static KRaft quorum loses committed metadata when a controller loses its volume. Controller 101 is down while a
+  broker dies and its partitions fail over. Then the two controllers that recorded this go down too. Controller 102
+  returns without its volume, and 101 with its stale one. `controller.quorum.voters` lists ids, not disks, so the two
+  form a majority and elect 101. Everything committed in the meantime is lost, and brokers that are ahead of the new
+  leader exit. `dynamic-quorum-without-volumes` runs the same faults on a dynamic quorum.
 
 topology:
   sites: [london]

@@ -1,7 +1,8 @@
 name: dr-active-passive
 description: |-
-  Two sites, a cluster in each. Applications use the one in London; MirrorMaker copies it into the one in Frankfurt, where their counterparts
-  stand by. London loses power for 7 minutes; after 5 minutes an operator fails over. `sim dr` measures its permanent loss.
+  Active-passive disaster recovery with one cluster in each of two sites. Applications use the London cluster, and
+  MirrorMaker replicates it to Frankfurt, where standby applications wait. London loses power for 7 minutes, and an
+  operator fails over after 5. `sim dr` measures the permanent loss of London.
 
 topology:
   sites: [london, frankfurt]

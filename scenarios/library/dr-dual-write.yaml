@@ -1,7 +1,7 @@
 name: dr-dual-write
 description: |-
-  Two sites, a cluster in each. Applications in both sites write every record to both clusters, and know nothing of a mirror. London loses
-  power for 2 minutes. `sim dr` measures its permanent loss.
+  Dual writes with one cluster in each of two sites. Applications in both sites write every record to both clusters,
+  without a mirror. London loses power for 2 minutes. `sim dr` measures the permanent loss of London.
 
 topology:
   sites: [london, frankfurt]

@@ -1,7 +1,7 @@
 name: dr-stretch
 description: |-
-  One cluster over three sites: a replica of everything and a ZooKeeper server in each, so that two sites are enough. London loses power for 2 minutes.
-  `sim dr` measures its permanent loss.
+  One cluster stretched over three sites. Each site has a replica of every partition and a ZooKeeper server, so any
+  two sites are enough. London loses power for 2 minutes. `sim dr` measures the permanent loss of London.
 
 topology:
   sites: [london, frankfurt, dublin]

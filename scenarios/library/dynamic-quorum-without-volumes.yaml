@@ -1,8 +1,8 @@
 name: dynamic-quorum-without-volumes
 description: |-
-  The same as `controllers-without-volumes` with voters that can change, as `kafka-storage.sh format --initial-controllers` makes them. Controller
-  102 comes back with a new disk, which has no vote. There is no controller until 103 is back, and nothing is forgotten. An operator then
-  takes the vote away that belongs to the lost disk, and gives the new one a vote.
+  `controllers-without-volumes` on a dynamic quorum (`kafka-storage.sh format --initial-controllers`). Controller 102
+  returns with a new disk, so it is not a voter. There is no active controller until 103 is back, and no metadata is
+  lost. An operator then removes the lost disk's voter entry and adds the new one.
 base: controllers-without-volumes
 cluster:
   kafka:

@@ -1,12 +1,12 @@
 name: full-load
 description: |-
-  The stretch cluster under the load of the published test: 100 topics of 10 partitions, 2,000 records a second of 4 kB.
-  Faults are drawn as for stretch-cluster.
+  The stretch cluster under the load of the published test: 100 topics of 10 partitions, and 2,000 records of 4 kB per
+  second. Faults are generated as for stretch-cluster.
 base: stretch-cluster
 cluster:
   kafka:
     options:
-      # Left at their defaults.
+      # Empty values remove what the base sets.
       offsets.topic.replication.factor:
       log.dirs:
       num.recovery.threads.per.data.dir:

@@ -1,8 +1,8 @@
 name: kill-everything
 description: |-
-  `kill -9` of every broker and every ZooKeeper server at once, as in an upgrade that went wrong. The page cache stays: nothing
-  that was written is lost. Each broker reads what it had not flushed and rebuilds the indexes before it registers. The disks
-  of the brokers read 1 MB a second, so that minutes of data stand for the terabytes of a real one.
+  `kill -9` of every broker and ZooKeeper server at once, as in a failed upgrade. The page cache survives, so no data
+  is lost. Each broker recovers its unflushed log segments and rebuilds their indexes before it registers. The
+  brokers' disks read only 1 MB per second, so that minutes of data stand in for the terabytes of a real cluster.
 base: power-loss-everywhere
 cluster: {zookeeper: {version: 3.8.2}, kafka: {version: 3.6.2}}
 schedule:

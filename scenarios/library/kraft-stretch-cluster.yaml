@@ -1,7 +1,8 @@
 name: kraft-stretch-cluster
 description: |-
-  The stretch cluster in KRaft mode: three controllers in place of ZooKeeper, two of them in London. The WAN is cut for 60 s. London
-  keeps a majority of the controllers, which fence Frankfurt's brokers, and goes on with two replicas; Frankfurt waits.
+  The stretch cluster in KRaft mode, with three controllers instead of ZooKeeper, two of them in London. The sites are
+  partitioned for 60 s. London keeps a majority of the controllers, fences Frankfurt's brokers and continues with two
+  replicas. Frankfurt is unavailable.
 base: stretch-cluster
 topology:
   hosts:
@@ -23,7 +24,7 @@ cluster:
       102: {host: controller2.lon}
       103: {host: controller3.fra}
     options:
-      # Left at their defaults.
+      # Empty values remove what the base sets.
       zookeeper.session.timeout.ms:
       zookeeper.connection.timeout.ms:
       min.insync.replicas: 2
@@ -33,14 +34,14 @@ schedule:
     - {at: 20s, for: 60s, fault: cut, between: [london, frankfurt]}
 expect:
   permitted_losses: 0
-  # Twice two, if heartbeats that TCP delivers late let brokers in again before their own new ones arrive.
+  # Up to twice per broker, if heartbeats that TCP delivers late unfence the brokers before their new ones arrive.
   sessions_expired: 2..4
   controller_changes: "<= 1"
   # A session of 9 s counts from the last heartbeat, up to 2 s before the partition.
   longest_outage: 7s..20s
   steady_state:
-    # Left at their defaults.
+    # Empty values remove what the base sets.
     zookeeper_leaders:
   at_end:
-    # Left at their defaults.
+    # Empty values remove what the base sets.
     zookeeper_leaders:

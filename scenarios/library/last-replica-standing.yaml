@@ -1,9 +1,9 @@
 name: last-replica-standing
 description: |-
-  Brokers 1 and 2 die one after the other, and the ISR shrinks to broker 3 alone. Its host loses power and with it
-  records that are on no disk; it stays the only member of the ISR, is elected with what is left, and the others cut
-  their logs to match: acknowledged records are gone everywhere. ZooKeeper mode has no repair for it (KIP-966); the
-  laws report it as a known hazard.
+  The last in-sync replica loses power, and acknowledged records are lost everywhere. Brokers 1 and 2 die in turn, and
+  the ISR shrinks to broker 3. Its host then loses power, and with it unflushed records. As the only ISR member it is
+  elected again, and the others truncate their logs to match. ZooKeeper mode has no fix for this (KIP-966), so the
+  invariants report it as a known hazard.
 
 topology:
   sites: [london]

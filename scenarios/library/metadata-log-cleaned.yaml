@@ -1,8 +1,9 @@
 name: metadata-log-cleaned
 description: |-
-  Controller 103 and broker 4 are away for two minutes. The other nodes write a snapshot of the metadata log every 20 s, where the default is an
-  hour, and keep no older one for long, where the default is a week. When the two come back, the records that they miss are gone: they take a
-  snapshot from the leader of the quorum, and go on from there.
+  Two nodes catch up from a metadata snapshot. Controller 103 and broker 4 are down for two minutes. The other nodes
+  snapshot the metadata log every 20 s (default: an hour) and keep older data only briefly (default: a week). When the
+  two return, the records they missed have been deleted, so they fetch a snapshot from the quorum leader and continue
+  from there.
 base: kraft-stretch-cluster
 cluster:
   kafka:

@@ -1,8 +1,9 @@
 name: mirror-beside-source
 description: |-
-  The same with MirrorMaker beside its source, so that it writes across the WAN. A cut of half a minute makes its only worker lose its
-  group. When it is back it gets no tasks for five minutes (`scheduled.rebalance.max.delay.ms`): they are kept for a worker that has
-  gone, which is itself. A restart of the worker would end that at once.
+  Like mirror-wan-cut, but MirrorMaker runs next to its source and writes across the WAN. A 30 s network partition
+  drops its only worker from the group. When it rejoins, it gets no tasks for five minutes
+  (`scheduled.rebalance.max.delay.ms`), because they are reserved for the departed worker, which is itself. Restarting
+  the worker would end the wait immediately.
 
 topology:
   sites: [london, frankfurt]

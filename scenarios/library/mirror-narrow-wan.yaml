@@ -1,8 +1,8 @@
 name: mirror-narrow-wan
 description: |-
-  The line between the sites becomes too narrow for the mirror, by less than half. It falls behind slowly at first; then an answer takes
-  longer than `request.timeout.ms`, is thrown away and asked for again, and nothing arrives any more. The allowed lag is broken, and the
-  output says when and why. With `rate: 4mbit` it holds.
+  The WAN's bandwidth drops to a little over half of what the mirror needs. Lag grows slowly at first. Then fetch
+  responses take longer than `request.timeout.ms` and are discarded and retried, so nothing arrives at all. The lag
+  limit is exceeded, and the output shows when and why. With `rate: 4mbit`, the limit holds.
 
 topology:
   sites: [london, frankfurt]

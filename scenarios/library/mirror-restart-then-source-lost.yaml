@@ -1,8 +1,10 @@
 name: mirror-restart-then-source-lost
 description: |-
-  MirrorMaker stands beside its source and writes to the other end of the world. Its worker is killed now and then, and copies up to a minute's
-  records once more; after five minutes the source loses power for two minutes, and an operator fails over. Whoever was moved to that second copy before it was
-  whole passes records by that have only a first one. What has to come together is drawn from the seed.
+  Consumers skip records when they fail over after a MirrorMaker restart. MirrorMaker runs next to its source and
+  writes to a distant target. Its worker is killed at random times, and each time duplicates up to a minute of
+  records. After five minutes the source loses power for two minutes, and an operator fails over. A group whose offset
+  was translated into an incomplete second copy skips the records that exist only in the first. Whether this happens
+  depends on the seed.
 
 topology:
   sites: [london, sydney]
@@ -31,7 +33,7 @@ clusters:
       records_per_second: 36
       record_size: 1kB
       producers: [{host: app.lon}]
-      # A job that stores its position every 130 seconds.
+      # A job that commits its offset every 130 seconds.
       consumers: [{host: app.lon, group: orders, options: {auto.offset.reset: earliest, auto.commit.interval.ms: 130000}}]
   standby:
     zookeeper:

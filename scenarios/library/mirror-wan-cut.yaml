@@ -1,7 +1,7 @@
 name: mirror-wan-cut
 description: |-
-  MirrorMaker copies the topics of a cluster in London into one in Frankfurt, and stands there, beside its target. A WAN cut of a minute
-  costs the mirror that minute and some seconds, and no data. All known defects are repaired.
+  MirrorMaker replicates a London cluster to Frankfurt and runs next to its target. A one-minute network partition
+  delays replication by that minute and a few seconds, and loses no data. No known bugs are enabled.
 
 topology:
   sites: [london, frankfurt]

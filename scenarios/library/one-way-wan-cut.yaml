@@ -1,12 +1,12 @@
 name: one-way-wan-cut
 description: |-
-  Packets from London to Frankfurt are lost for a minute; the other way they arrive. No connection between the sites
-  survives that, since acknowledgements are lost too, and no side has a quorum of ZooKeeper.
+  Packets from London to Frankfurt are dropped for a minute, while the other direction works. No connection between
+  the sites survives, since TCP acknowledgements are lost too, and neither side has a ZooKeeper quorum.
 base: stretch-cluster
 cluster:
   kafka:
     options:
-      # Left at their defaults.
+      # Empty values remove what the base sets.
       offsets.topic.replication.factor:
       log.dirs:
       num.recovery.threads.per.data.dir:

@@ -1,8 +1,8 @@
 name: pod-without-volume
 description: |-
-  A broker's pod is moved to another node and its volume does not come along; later the same happens to the leader of the
-  ZooKeeper ensemble. Both start again under their old ids with nothing on disk, and copy from the others what they had.
-  No acknowledged record is lost. `pods-without-volumes` shows how little more it takes.
+  A broker's pod is rescheduled to another node without its volume, and later the same happens to the ZooKeeper
+  leader. Both restart with their old ids and empty disks, and copy their data from the others. No acknowledged record
+  is lost. `pods-without-volumes` shows how little more it takes to lose data.
 
 topology:
   sites: [london]

@@ -1,9 +1,10 @@
 name: pods-without-volumes
 description: |-
-  ZooKeeper server 1 is down while a broker dies and others take over its partitions. Then the two servers that know of it go
-  down as well. Server 2 comes back without its volume and server 1 with its old one. They are a majority, so they elect
-  server 1: what ZooKeeper had committed meanwhile is gone. When server 3 returns it cuts its log to match. The controller
-  knows newer versions than ZooKeeper does, so no ISR grows again. The laws report it as a known hazard.
+  ZooKeeper loses committed data when a server loses its volume. Server 1 is down while a broker dies and its
+  partitions fail over. Then the two servers that recorded this go down too. Server 2 returns without its volume, and
+  server 1 with its stale one. They form a majority and elect server 1, so everything committed in the meantime is
+  lost, and server 3 truncates its log when it returns. The controller has cached newer znode versions than ZooKeeper
+  has, so no ISR expands again. The invariants report this as a known hazard.
 
 topology:
   sites: [london]

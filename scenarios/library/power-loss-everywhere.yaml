@@ -1,7 +1,7 @@
 name: power-loss-everywhere
 description: |-
-  Every host of brokers and ZooKeeper servers loses power at once, and with it what the page caches held: records that all
-  replicas had acknowledged and none had flushed are gone. Compare kill-everything, where nothing is.
+  All broker and ZooKeeper hosts lose power at once, and their page caches are lost. Records that every replica had
+  acknowledged but none had flushed are gone. Compare kill-everything, which loses nothing.
 base: stretch-cluster
 topology:
   hosts:
@@ -12,7 +12,7 @@ topology:
 cluster:
   kafka:
     options:
-      # Left at their defaults.
+      # Empty values remove what the base sets.
       offsets.topic.replication.factor:
       log.dirs:
       num.recovery.threads.per.data.dir:

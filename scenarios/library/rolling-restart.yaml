@@ -1,9 +1,10 @@
 name: rolling-restart
 description: |-
-  An upgrade as it should be done: every broker is stopped with SIGTERM, one a minute, and started again. It hands its
-  leaderships over, closes its logs and its session; nothing is recovered, and no partition waits for a session to expire.
-  Writes pause all the same: a leader holds the last record of a partition back for a replica that has just left, until another record
-  comes, and these producers send no other before that one is answered, or given up after `request.timeout.ms`, 10 s.
+  A clean rolling restart: one broker a minute is stopped with SIGTERM and started again. It hands over its
+  leaderships and closes its logs and session, so there is no log recovery and no wait for a session to expire. Writes
+  still pause: a leader holds a partition's last record back for the replica that just left until another record
+  arrives, and these producers send nothing more until that request is answered or times out (`request.timeout.ms`, 10
+  s).
 base: wan-cut-one-controller
 schedule:
   faults:

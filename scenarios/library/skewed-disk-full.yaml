@@ -1,8 +1,9 @@
 name: skewed-disk-full
 description: |-
-  Data skew fills the disk of one broker of the stretch cluster, and then those of the others. Every broker holds a replica of
-  every partition, so a hot partition fills all disks alike; what differs is how much else is on them. The broker whose disk is
-  full loses its only log directory and halts; nobody restarts it, until an operator makes room and restarts all brokers.
+  Data skew fills the disk of one broker of the stretch cluster, and then those of the others. Every broker has a
+  replica of every partition, so a hot partition fills all disks at the same rate; only their free space differs. A
+  broker with a full disk loses its only log directory and halts. It stays down until an operator frees space and
+  restarts all brokers.
 
 topology:
   sites: [london, frankfurt]
@@ -57,7 +58,7 @@ workload:
   skew: 60%
   admin: app.lon
   producers:
-    # The patient ones keep the default of two minutes for a record.
+    # These producers keep the default delivery timeout of two minutes.
     - host: app.lon
       count: 1
       options:
@@ -72,7 +73,7 @@ workload:
         max.in.flight.requests.per.connection: 1
         batch.size: 16384
         buffer.memory: 67108864
-    # Applications that cannot wait that long learn more often that they do not know what became of a record.
+    # Producers with shorter timeouts get more indeterminate writes.
     - host: app.lon
       count: 1
       options:
@@ -97,12 +98,12 @@ workload:
     - host: app.fra
       options: {auto.offset.reset: earliest}
 
-# Nobody but the operator starts a broker again.
+# Only the operator restarts brokers.
 supervisor: {restart: never}
 
 schedule:
   faults:
-    # What is left on each disk; load alone uses it up. At the end room is made.
+    # Free space on each disk, which the load uses up. Space is freed when the fault ends.
     - {at: 10s, for: 280s, fault: fill-disk, host: kafka1.lon, leave: 10MB}
     - {at: 10s, for: 280s, fault: fill-disk, host: kafka2.lon, leave: 25MB}
     - {at: 10s, for: 280s, fault: fill-disk, host: kafka3.fra, leave: 25MB}
@@ -114,7 +115,7 @@ expect:
   permitted_losses: 0
   steady_state: {controllers: 1, brokers: 4, zookeeper_leaders: 1, under_replicated: 0, offline: 0}
   at_end: {controllers: 1, brokers: 4, zookeeper_leaders: 1, under_replicated: 0, offline: 0}
-  # In the end no broker is left, and so no controller; ZooKeeper, on hosts of its own, notices nothing but closed sessions.
+  # Eventually no broker is left, and so no controller. ZooKeeper has its own hosts and only sees sessions close.
   throughout: {controllers: 0..1, brokers: 0..4, zookeeper_leaders: 1}
   sessions_expired: 4
   registrations: 4

@@ -1,7 +1,7 @@
 name: stretch-cluster
 description: |-
-  One Kafka cluster over London and Frankfurt: 4 brokers, 4 ZooKeeper servers, 15 ms one way between the sites,
-  4 replicas, acks=all with min.insync.replicas=3. The seed draws one to six faults. All known defects are repaired.
+  One Kafka cluster over London and Frankfurt: 4 brokers, 4 ZooKeeper servers, 15 ms one way between the sites, 4
+  replicas, acks=all with min.insync.replicas=3. The seed generates one to six faults. No known bugs are enabled.
 
 topology:
   sites: [london, frankfurt]
@@ -59,7 +59,7 @@ workload:
   record_size: 1kB
   admin: app.lon
   producers:
-    # The patient ones keep the default of two minutes for a record.
+    # These producers keep the default delivery timeout of two minutes.
     - host: app.lon
       count: 1
       options:
@@ -74,7 +74,7 @@ workload:
         max.in.flight.requests.per.connection: 1
         batch.size: 16384
         buffer.memory: 67108864
-    # Applications that cannot wait that long learn more often that they do not know what became of a record.
+    # Producers with shorter timeouts get more indeterminate writes.
     - host: app.lon
       count: 1
       options:

@@ -1,21 +1,22 @@
 name: three-zookeepers-2-1
 description: |-
-  Three ZooKeeper servers instead of four, two of them in London. A WAN cut then leaves London with a quorum: the sessions
-  of Frankfurt's brokers expire, a controller in Frankfurt is replaced in London but goes on believing in itself (the sum of
-  ActiveControllerCount is 2), and London refuses acks=all writes, since two in-sync replicas are fewer than three.
+  Three ZooKeeper servers instead of four, two of them in London. During a network partition between the sites, London
+  keeps a quorum and the sessions of Frankfurt's brokers expire. A controller in Frankfurt is replaced but still
+  considers itself active, so ActiveControllerCount sums to 2. London rejects acks=all writes, since it has two
+  in-sync replicas and needs three.
 base: stretch-cluster
 topology:
   hosts:
-    # Left at their defaults.
+    # Removes the fourth server's host.
     zk4.fra:
 cluster:
   zookeeper:
     servers:
-      # Left at their defaults.
+      # Removes the fourth server.
       4:
   kafka:
     options:
-      # Left at their defaults.
+      # Empty values remove what the base sets.
       offsets.topic.replication.factor:
       log.dirs:
       num.recovery.threads.per.data.dir:

@@ -1,7 +1,7 @@
 name: two-clusters
 description: |-
-  Two Kafka clusters that know nothing of each other, each over two sites: `west` over London and Dublin, `east` over Frankfurt and
-  Warsaw. Each is judged by itself. The seed draws one to six faults, each of either cluster. All known defects are repaired.
+  Two independent Kafka clusters, each over two sites: `west` in London and Dublin, `east` in Frankfurt and Warsaw.
+  Each is checked separately. The seed generates one to six faults, each in either cluster. No known bugs are enabled.
 
 topology:
   sites: [london, dublin, frankfurt, warsaw]

@@ -1,9 +1,10 @@
 name: two-of-five-controllers-lost
 description: |-
-  Two of five controllers and half of the brokers, all in London, lose their disks and stay down for 90 s.
-  The other three elect one, and writes continue when London's brokers
-  are fenced. An operator removes the lost controllers, one after the other: now two of three are a majority, and the loss of Paris does
-  no harm. Without these steps it would be the third of five, and nobody could lead. At the end London has new machines, which get their votes back.
+  Two of five controllers and half of the brokers, all in London, lose their disks and stay down for 90 s. The other
+  three controllers elect a leader, and writes resume once London's brokers are fenced. An operator removes the lost
+  controllers from the voters one at a time, so two of three are a majority and losing Paris does no harm. Otherwise
+  it would be the third loss out of five, and no leader could be elected. Finally, London's new machines are added as
+  voters.
 
 topology:
   sites: [london, frankfurt, paris]

@@ -1,9 +1,9 @@
 name: two-of-three-controllers-lost
 description: |-
-  Two of three controllers and half of the brokers, all in London, lose their disks and stay down for 90 s.
-  The third one is no majority: nobody leads, no broker is fenced, and no partition takes
-  writes. `remove-controller` does not help, since a change of the voters takes a leader as well. When London has new machines with empty disks
-  that is still so: the votes belonged to the old ones. The quorum is lost, and the cluster with it.
+  Two of three controllers and half of the brokers, all in London, lose their disks and stay down for 90 s. The third
+  controller is not a majority, so there is no leader, no broker is fenced, and no partition accepts writes.
+  `remove-controller` does not help, since changing the voters also needs a leader. Nor do new machines in London,
+  because the votes belonged to the lost disks. The quorum is lost, and the cluster with it.
 base: two-of-five-controllers-lost
 topology:
   hosts:

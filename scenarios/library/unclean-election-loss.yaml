@@ -1,8 +1,9 @@
 name: unclean-election-loss
 description: |-
-  unclean.leader.election.enable=true and min.insync.replicas=1: three brokers go down, the fourth goes on alone and
-  acknowledges, then it goes down too and the three come back. One of them is made leader, without the records that only the
-  fourth has. No disk loses anything. The scenario permits no loss, so that a run shows it.
+  An unclean election loses acknowledged records, with unclean.leader.election.enable=true and min.insync.replicas=1.
+  Three brokers go down, and the fourth keeps acknowledging writes alone. Then it goes down too and the three return.
+  One of them becomes leader without the records that only the fourth has, although no disk loses data. The scenario
+  permits no loss, so that a run reports it.
 base: acks-1-loss
 cluster: {kafka: {options: {min.insync.replicas: 1, unclean.leader.election.enable: true}}}
 workload:

@@ -1,7 +1,7 @@
 name: upgraded-quorum-without-volumes
 description: |-
-  The same as `controllers-without-volumes`, after an operator has upgraded kraft.version from 0 to 1. A vote belongs to a disk now, and that of
-  controller 102 is gone: there is no controller until 103 is back, and nothing is forgotten.
+  `controllers-without-volumes` after an operator has upgraded kraft.version from 0 to 1. Votes now belong to disks,
+  and controller 102 has lost its own. There is no active controller until 103 is back, and no metadata is lost.
 base: controllers-without-volumes
 schedule:
   faults:

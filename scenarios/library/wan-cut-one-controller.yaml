@@ -1,15 +1,15 @@
 name: wan-cut-one-controller
 description: |-
-  The stretch cluster loses its WAN for 30 s and keeps its controller, its sessions and its partition leaders: `tickTime=2000` makes
-  the cut-off ZooKeeper leader resign after 12 s, before a session of 18 s can end. It is the only difference from
-  `wan-cut-two-controllers`.
+  The stretch cluster loses its WAN for 30 s and keeps its controller, sessions and partition leaders. With
+  `tickTime=2000`, the isolated ZooKeeper leader steps down after 12 s, before an 18 s session can expire. That
+  setting is the only difference from `wan-cut-two-controllers`.
 base: stretch-cluster
 cluster:
   zookeeper: {version: 3.8.2}
   kafka:
     version: 3.6.2
     options:
-      # Left at their defaults.
+      # Empty values remove what the base sets.
       offsets.topic.replication.factor:
       log.dirs:
       num.recovery.threads.per.data.dir:

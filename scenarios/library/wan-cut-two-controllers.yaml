@@ -1,10 +1,10 @@
 name: wan-cut-two-controllers
 description: |-
-  The stretch cluster loses its WAN for 30 s and has two active controllers for a moment after the heal. Its zoo.cfg has no
-  `tickTime` line, like the file that Kafka ships, so that a tick takes 3 s: the cut-off ZooKeeper leader stays in office for
-  (`syncLimit` 5 + 1) x 3 s = 18 s, as long as a session lasts, and closes sessions of the other site. The controller's is one of them:
-  the brokers in Frankfurt were restarted before the cut, so that it is in London, and ZooKeeper's leader in Frankfurt.
-  With `tickTime=2000` nothing of it happens: `wan-cut-one-controller`.
+  The stretch cluster loses its WAN for 30 s and briefly has two active controllers when the partition heals. Its
+  zoo.cfg, like the one Kafka ships, has no `tickTime` line, so a tick is 3 s. The isolated ZooKeeper leader keeps
+  leading for (`syncLimit` 5 + 1) x 3 s = 18 s, a full session timeout, and expires the other site's sessions. These
+  include the controller's: Frankfurt's brokers are restarted beforehand, which puts the controller in London while
+  the ZooKeeper leader is in Frankfurt. With `tickTime=2000` none of this happens; see `wan-cut-one-controller`.
 base: wan-cut-one-controller
 cluster: {zookeeper: {options: {tickTime: 3000}}}
 expect: {sessions_expired: "<= 2", throughout: {controllers: 0..2}}

@@ -1,9 +1,9 @@
 name: wan-cut-zero-controllers
 description: |-
-  The stretch cluster loses its WAN for a minute and gets it back: the test after which an operator saw no active
-  controller, for hours, until all brokers were restarted ("brain-dead"). What should happen, and what the rules of Kafka
-  3.6.2 and ZooKeeper 3.8.2 make happen: both sides freeze, the ensemble elects again after the heal, every session lives
-  on, the controller and all epochs are those of before.
+  The stretch cluster loses its WAN for a minute: the test after which an operator saw no active controller for hours.
+  It lasted until all brokers were restarted ("brain-dead"). With the rules of Kafka 3.6.2 and ZooKeeper 3.8.2, the
+  cluster behaves as it should: both sides stall, the ensemble elects a leader when the partition heals, every session
+  survives, and the controller and all epochs are unchanged.
 base: wan-cut-one-controller
 schedule:
   faults:

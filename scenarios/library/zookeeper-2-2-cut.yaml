@@ -1,8 +1,9 @@
 name: zookeeper-2-2-cut
 description: |-
-  A ZooKeeper ensemble alone, two servers at each site, without the defects of a release that endanger data; each site has two clients, one that
-  knows all servers and one that knows its own site's. A cut of 30 s leaves nobody with a quorum. All servers look for a leader
-  until TCP's next retransmission after the heal carries their votes, several seconds later, and no session is lost.
+  A ZooKeeper ensemble without Kafka, with two servers at each site and none of the known bugs that endanger data.
+  Each site has two clients: one knows all servers, the other only the local ones. A 30 s network partition leaves
+  neither side with a quorum. All servers look for a leader until TCP retransmits their votes, several seconds after
+  the partition heals. No session is lost.
 
 topology:
   sites: [a, b]
@@ -20,7 +21,7 @@ topology:
 cluster:
   zookeeper:
     version: fixed
-    # Else a client would give its session up by itself after 24 s.
+    # Otherwise a client would abandon its session after 24 s.
     defects: [client-never-gives-up]
     options:
       tickTime: 2000
@@ -30,7 +31,7 @@ cluster:
       1: {host: zk1, start: 4s}
       2: {host: zk2, start: 4s}
       3: {host: zk3, start: 4s}
-      # First, so that it leads: between equals the greatest id wins.
+      # Starts first so that it leads: the highest id wins a tie.
       4: {host: zk4}
 
 workload:

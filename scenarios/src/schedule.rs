@@ -23,7 +23,7 @@ pub struct Schedule {
 pub struct Timed {
     /// Its id within the run.
     pub id: FaultId,
-    /// What the scenario calls it.
+    /// Its name in the scenario.
     pub name: Option<String>,
     /// Start time, relative to the end of the warm-up.
     pub at: Span,

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 /// run once and forked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Seeds {
-    /// Keys all streams from the beginning.
+    /// Seeds all streams at the start.
     pub start_up: u64,
     /// Generates the schedule, and reseeds all streams at the end of the warm-up unless it equals `start_up`.
     pub faults: u64,

@@ -46,8 +46,8 @@ impl Scenario {
     /// Returns the scenario with one setting changed wherever it applies. The [module](self) lists the keys.
     ///
     /// # Errors
-    /// The key is unknown or ambiguous, it applies to nothing in this scenario, or a scenario file with this value would be
-    /// invalid. The message starts with `KEY=VALUE`.
+    /// Fails if the key is unknown, ambiguous or applies to nothing in this scenario, or if the value is invalid. The
+    /// message starts with `KEY=VALUE`.
     pub fn with_setting(&self, key: &str, value: &str) -> Result<Self, String> {
         self.with_settings(&[(key, value)])
     }
@@ -87,9 +87,9 @@ impl Scenario {
     /// Returns the effective value of every setting, defaults included, by the shortest key that
     /// [`Scenario::with_setting`] accepts for it. Faults and expectations are not settings.
     ///
-    /// Where brokers or clients differ, the value lists one value for each, separated by `, `. With several clusters, keys
-    /// start with the cluster's name. Derived entries, which cannot be set, are `mode`, `known.bugs`, `not.simulated` and those that start
-    /// with `layout.`, such as `layout.voters` = `london 2, frankfurt 2`.
+    /// Where brokers or clients differ, the value lists one value for each, separated by `, `. With several clusters,
+    /// keys start with the cluster's name. Derived entries, which cannot be set, are `mode`, `known.bugs`,
+    /// `not.simulated` and those that start with `layout.`, such as `layout.voters` = `london 2, frankfurt 2`.
     pub fn setting_values(&self) -> BTreeMap<String, String> {
         let mut values = BTreeMap::new();
         for id in self.cluster_ids() {

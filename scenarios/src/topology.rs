@@ -8,22 +8,22 @@ use serde::{Deserialize, Serialize};
 use crate::netem::Netem;
 use crate::scenario::Tcp;
 
-/// A site: its position in the topology's list.
+/// A site (data centre or availability zone), as an index into the topology's list.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct SiteId(pub u16);
 
-/// Where everything stands and how it is joined.
+/// The sites and hosts of a scenario, and the links between them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Topology {
-    /// Names of sites. [`SiteId`] is the index.
+    /// Site names, indexed by [`SiteId`].
     pub sites: Vec<String>,
-    /// Hosts. [`HostId`] is the index.
+    /// Hosts, indexed by [`HostId`].
     pub hosts: Vec<Host>,
-    /// From a host to another one of its site.
+    /// The link between two hosts of one site.
     pub lan: Netem,
-    /// From a host to itself.
+    /// The link from a host to itself.
     pub loopback: Netem,
-    /// Between sites: one for each ordered pair.
+    /// Links between sites, one per ordered pair.
     pub links: Vec<Link>,
 }
 
@@ -32,49 +32,49 @@ pub struct Topology {
 pub struct Host {
     /// Its name.
     pub name: String,
-    /// Where it stands.
+    /// Its site.
     pub site: SiteId,
     /// Its disk.
     pub disk: Disk,
     /// Its clock.
     pub clock: Clock,
-    /// The longest that a thread which is ready to run waits for a core; most waits are far shorter. Zero is a host with a
-    /// core for every thread.
+    /// Maximum time that a runnable thread waits for a core; most waits are far shorter. Zero models a host with a core
+    /// for every thread.
     pub thread_delay: Span,
-    /// Its kernel's settings, where they are not those of the scenario.
+    /// TCP settings that override those of the scenario.
     pub tcp: Option<Tcp>,
 }
 
-/// One direction between two sites.
+/// One direction of the link between two sites.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Link {
     /// The sender's site.
     pub from: SiteId,
     /// The receiver's site.
     pub to: SiteId,
-    /// What happens to packets.
+    /// Delay, loss and other impairments.
     pub netem: Netem,
 }
 
-/// A sound disk. The defaults are those of a data-centre SSD.
+/// A healthy disk. The defaults model a data-centre SSD.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Disk {
-    /// Time of an fsync with nothing to write.
+    /// Latency of an fsync with nothing to write.
     pub fsync: Span,
-    /// Spread of that time, half of its range.
+    /// Jitter of that latency, as half of its range.
     pub fsync_jitter: Span,
-    /// Time of a read of nothing.
+    /// Latency of a zero-length read.
     pub read: Span,
-    /// Bytes a second, both ways.
+    /// Bytes per second, for both reads and writes.
     pub bandwidth: u64,
-    /// Bytes that fit.
+    /// Capacity in bytes.
     pub capacity: u64,
-    /// Bytes of a block, a power of two from 512 to 65,536: even the smallest file takes one.
+    /// Block size in bytes, a power of two from 512 to 65,536. Even the smallest file takes one block.
     #[serde(default = "usual_block")]
     pub block: u64,
 }
 
-/// What files without it have.
+/// Returns the block size for serialized scenarios that lack the field.
 fn usual_block() -> u64 {
     DiskState::BLOCK
 }
@@ -92,30 +92,31 @@ impl Default for Disk {
     }
 }
 
-/// How a host's clock differs from true time.
+/// Deviation of a host's clock from true time.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Clock {
-    /// Nanoseconds that the wall clock is ahead at the start.
+    /// Initial wall-clock offset in nanoseconds; positive is ahead.
     pub offset_ns: i64,
-    /// Parts per million that wall and monotonic clock run too fast.
+    /// Drift of the wall and monotonic clocks in parts per million; positive is fast.
     pub drift_ppm: i32,
-    /// What the monotonic clock shows at the start: how long the host has been up. ZooKeeper's expiry buckets are multiples of
-    /// a tick of it.
+    /// Initial value of the monotonic clock (the host's uptime). ZooKeeper aligns its expiry buckets to ticks of this
+    /// clock.
     pub uptime: Span,
 }
 
 impl Host {
-    /// [`Host::thread_delay`] unless told otherwise: a slice of the Linux scheduler.
+    /// Default [`Host::thread_delay`]: one time slice of the Linux scheduler.
     pub const THREAD_DELAY: Span = Span::from_ms(3);
 }
 
 impl Topology {
-    /// One-way delay inside a site unless told otherwise.
+    /// Default one-way delay within a site.
     pub const LAN_DELAY: Span = Span::from_us(100);
-    /// Delay on a host unless told otherwise.
+    /// Default loopback delay.
     pub const LOOPBACK_DELAY: Span = Span::from_us(20);
 
-    /// What happens to packets from one host to another without faults; `None` if a host does not exist or sites are not linked.
+    /// Returns the fault-free link from one host to another, or `None` if a host does not exist or the sites are not
+    /// linked.
     pub fn path(&self, from: HostId, to: HostId) -> Option<&Netem> {
         let (a, b) = (self.hosts.get(from.0 as usize)?, self.hosts.get(to.0 as usize)?);
         if from == to {
@@ -142,12 +143,12 @@ impl Topology {
         (0..self.sites.len() as u16).map(SiteId)
     }
 
-    /// The site of that name.
+    /// Looks up a site by name.
     pub fn site(&self, name: &str) -> Option<SiteId> {
         self.sites.iter().position(|site| site == name).map(|index| SiteId(index as u16))
     }
 
-    /// The host of that name.
+    /// Looks up a host by name.
     pub fn host(&self, name: &str) -> Option<HostId> {
         self.hosts.iter().position(|host| host.name == name).map(|index| HostId(index as u16))
     }

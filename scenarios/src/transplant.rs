@@ -1,7 +1,7 @@
-//! The faults of one scenario on the cluster of another.
+//! Applies the faults of one scenario to the cluster of another.
 //!
-//! Whoever is hit keeps his place: the second broker of the first site stays the second broker of the first site. Roles such as
-//! the controller are the same everywhere, and ZooKeeper servers and controllers of KRaft mode stand for each other.
+//! Targets are mapped by position: the second broker of the first site maps to the second broker of the first site.
+//! Roles such as the controller are unchanged, and ZooKeeper servers and KRaft controllers map to each other.
 
 use std::collections::BTreeMap;
 
@@ -16,12 +16,12 @@ use crate::schedule::Planned;
 use crate::topology::SiteId;
 
 impl Scenario {
-    /// This scenario's cluster, clients and expectations under the faults of `other`, with its phases and what an operator does at
-    /// their end. Besides, what has to be said: who stands for whom, which faults hit nobody here, and which expectations were
+    /// Returns this scenario with the faults, phases and rollback of `other`. Also returns notes for the user: how
+    /// sites were mapped, which faults have no target here, and which expectations were
     /// [dropped](Scenario::drop_schedule_expectations).
     ///
     /// # Errors
-    /// No fault of `other` would hit anybody.
+    /// Fails if no fault of `other` has a target in this cluster.
     pub fn under_faults_of(&self, other: &Self) -> Result<(Self, Vec<String>), String> {
         let moves = moves(other, self);
         let other = &other.as_said_in(self);
@@ -30,7 +30,8 @@ impl Scenario {
         for planned in &other.faults {
             match moved(planned, &moves, self) {
                 Some(planned) => faults.push(planned),
-                None => remarks.push(format!("left out: {}, which hits nobody here", planned.fault.text(other))),
+                None => remarks
+                    .push(format!("left out: {}, which has no target in this cluster", planned.fault.text(other))),
             }
         }
         let sites = self.topology.sites.len();
@@ -40,11 +41,11 @@ impl Scenario {
             } else {
                 String::new()
             };
-            return Err(format!("no fault of `{}` hits anybody in this cluster{hint}", other.name));
+            return Err(format!("no fault of `{}` has a target in this cluster{hint}", other.name));
         }
         if sites > 1 && !other.faults.is_empty() {
             let pairs = other.topology.sites.iter().zip(&self.topology.sites);
-            let pairs: Vec<String> = pairs.map(|(theirs, ours)| format!("{ours} is its {theirs}")).collect();
+            let pairs: Vec<String> = pairs.map(|(theirs, ours)| format!("{theirs} maps to {ours}")).collect();
             remarks.push(format!("faults of `{}`: {}", other.name, pairs.join(", ")));
         }
         let mut chaos = other.chaos.clone();
@@ -68,7 +69,7 @@ impl Scenario {
 }
 
 impl Scenario {
-    /// Its faults as a cluster of the other one's mode names those whom they hit.
+    /// Translates the faults' targets to the metadata mode (ZooKeeper or KRaft) of `other`.
     fn as_said_in(&self, other: &Self) -> Self {
         let mut scenario = self.clone();
         if self.cluster.kafka.quorum.is_some() == other.cluster.kafka.quorum.is_some() {
@@ -144,13 +145,13 @@ fn moved_choice(choice: Choice, moves: &Moves) -> Option<Choice> {
     })
 }
 
-/// Whether two processes do the same.
+/// Returns whether two processes have the same function.
 fn is_alike(one: &ProcessKind, other: &ProcessKind) -> bool {
     let keeps_metadata = |kind| matches!(kind, &ProcessKind::ZooKeeper { .. } | &ProcessKind::Controller { .. });
     std::mem::discriminant(one) == std::mem::discriminant(other) || keeps_metadata(one) && keeps_metadata(other)
 }
 
-/// Who of `to` stands for whom of `from`.
+/// Maps the sites, hosts and processes of `from` to their counterparts in `to`.
 fn moves(from: &Scenario, to: &Scenario) -> Moves {
     let (theirs, ours) = (from.deployment(), to.deployment());
     let site = |site: SiteId| Some(site).filter(|site| usize::from(site.0) < to.topology.sites.len());
@@ -208,7 +209,7 @@ mod tests {
     use crate::library::find;
 
     #[test]
-    fn faults_hit_whoever_stands_in_the_same_place() {
+    fn targets_are_mapped_by_position() {
         let scenario =
             |name: &str| find(name).and_then(|entry| entry.scenario().map_err(|e| format!("{e:?}"))).unwrap();
         let cluster = scenario("stretch-cluster");
@@ -222,7 +223,7 @@ mod tests {
         assert!(one_site.topology.sites.len() == 1);
         let error = one_site.under_faults_of(&scenario("one-way-wan-cut")).unwrap_err();
         assert!(error.contains("it has 2 sites, and this cluster has 1"), "{error}");
-        // Four brokers are killed there, and three are here.
+        // The donor kills four brokers, but this cluster has three.
         let (moved, remarks) = one_site.under_faults_of(&scenario("kill-everything")).unwrap();
         let text = moved.to_yaml();
         assert_eq!(Scenario::parse("moved.yaml", &text).as_ref(), Ok(&moved), "{text}");
@@ -254,6 +255,6 @@ mod tests {
         let (moved, _) = scenario("stretch-cluster").under_faults_of(&back).unwrap();
         assert_eq!(text(&moved), ["kill zk3"]);
         assert!(moved.is_sound(), "{}", moved.to_yaml());
-        assert!(kraft.under_faults_of(&scenario("stretch-cluster")).unwrap().0.is_sound(), "drawn faults too");
+        assert!(kraft.under_faults_of(&scenario("stretch-cluster")).unwrap().0.is_sound(), "generated faults too");
     }
 }

@@ -1,5 +1,5 @@
-//! Numbers with units, as scenario files have them. A bare number is an error wherever a unit is due: tc itself has changed
-//! what one means.
+//! Numbers with units in scenario files. A bare number is an error wherever a unit is expected, since tc itself has
+//! changed what one means.
 
 use std::fmt;
 
@@ -16,12 +16,12 @@ pub const PERMANENT: &str = "forever";
 pub struct Share(u32);
 
 impl Share {
-    /// Nothing.
+    /// 0%.
     pub const NONE: Self = Self(0);
-    /// Everything.
+    /// 100%.
     pub const ALL: Self = Self(1_000_000);
 
-    /// `ppm` parts per million, at most everything.
+    /// Creates a share from parts per million, capped at 100%.
     pub const fn from_ppm(ppm: u32) -> Self {
         Self(if ppm > 1_000_000 { 1_000_000 } else { ppm })
     }
@@ -33,7 +33,7 @@ impl Share {
 }
 
 impl fmt::Display for Share {
-    /// Percent with as many decimals as it needs.
+    /// Formats a percentage with as many decimals as needed.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&decimal(self.0.into(), 4))?;
         f.write_str("%")
@@ -48,7 +48,7 @@ const SPAN_UNITS: &[(&str, u64)] = &[
     ("us", 1_000),
     ("ns", 1),
 ];
-/// Other words for a unit, as systemd and people have them.
+/// Alternative spellings of units, including systemd's.
 const SPAN_ALIASES: &[(&str, &[&str])] = &[
     ("h", &["hr", "hour", "hours"]),
     ("m", &["min", "mins", "minute", "minutes"]),
@@ -67,7 +67,7 @@ const SIZE_UNITS: &[(&str, u64)] = &[
     ("KiB", 1 << 10),
     ("B", 1),
 ];
-/// Powers of 1000, as those with a `B` are.
+/// Powers of 1000, like the spellings with `B`.
 const SIZE_ALIASES: &[(&str, &[&str])] = &[("TB", &["T"]), ("GB", &["G"]), ("MB", &["M"]), ("kB", &["KB", "k", "K"])];
 const RATE_UNITS: &[(&str, u64)] =
     &[("tbit", 1_000_000_000_000), ("gbit", 1_000_000_000), ("mbit", 1_000_000), ("kbit", 1_000), ("bit", 1)];
@@ -78,22 +78,22 @@ const RATE_ALIASES: &[(&str, &[&str])] = &[
     ("kbit", &["Kbit", "kbit/s"]),
 ];
 
-/// What a span looks like.
+/// Expected format of a duration, for error messages.
 pub(crate) const SPAN: &str = "a length of time with its unit, such as 15ms, 2.5s or 1m30s (ns, us, ms, s, m, h)";
-/// What a span is instead that is only too long.
-const SHORTER_SPAN: &str = "a shorter time; the longest phase of a run has 744h";
-/// What a size looks like.
+/// Replaces [`SPAN`] if a duration is well-formed but too long.
+const SHORTER_SPAN: &str = "a shorter time; a phase of a run lasts at most 744h";
+/// Expected format of a size.
 pub(crate) const SIZE: &str = "a size with its unit, such as 512B or 4kB (B, kB, MB, GB, TB, KiB, MiB, GiB, TiB)";
-/// What a rate looks like.
-pub(crate) const RATE: &str = "a rate with its unit, such as 100mbit (bit, kbit, mbit, gbit, tbit: bits a second)";
-/// What a rate of bytes looks like.
-pub(crate) const RATE_OF_BYTES: &str = "a rate of bytes with its unit, such as 10MB/s (B/s, kB/s, MB/s, GB/s)";
-/// What the block size of a file system looks like.
+/// Expected format of a bit rate.
+pub(crate) const RATE: &str = "a rate with its unit, such as 100mbit (bit, kbit, mbit, gbit, tbit: bits per second)";
+/// Expected format of a byte rate.
+pub(crate) const RATE_OF_BYTES: &str = "a byte rate with its unit, such as 10MB/s (B/s, kB/s, MB/s, GB/s)";
+/// Expected format of a file system block size.
 pub(crate) const BLOCK: &str = "a power of two from 512B to 64KiB, such as 4KiB";
-/// What a share looks like.
-pub(crate) const SHARE: &str = "a share from 0% to 100%, with the sign %";
+/// Expected format of a share.
+pub(crate) const SHARE: &str = "a percentage from 0% to 100%, including the % sign";
 
-/// Reads a span: `15ms`, `2.5s`, or parts by falling units as in `1h30m`.
+/// Parses a duration: `15ms`, `2.5s`, or parts with descending units as in `1h30m`.
 pub fn parse_span(text: &str) -> Option<Span> {
     let mut sum: u64 = 0;
     let mut last = u64::MAX;
@@ -113,7 +113,7 @@ pub fn parse_span(text: &str) -> Option<Span> {
     }
 }
 
-/// What is wrong with a text that is no span, by what would be one.
+/// Returns what to expect instead of `text`, which is not a valid duration.
 pub fn expected_span(text: &str) -> &'static str {
     let number = text.trim_end_matches(char::is_alphabetic);
     let is_span = |digits: &str| parse_span(&format!("{digits}{}", &text[number.len()..])).is_some();
@@ -140,12 +140,12 @@ pub(crate) fn parse_block(text: &str) -> Option<u64> {
     parse_size(text).filter(|bytes| bytes.is_power_of_two() && (512..=65_536).contains(bytes))
 }
 
-/// Reads a rate in bytes a second, such as `10MB/s`.
+/// Parses a rate in bytes per second, such as `10MB/s`.
 pub(crate) fn parse_rate_of_bytes(text: &str) -> Option<u64> {
     parse_size(text.strip_suffix("/s")?.trim_end())
 }
 
-/// Reads a rate in bits a second.
+/// Parses a rate in bits per second.
 pub(crate) fn parse_rate(text: &str) -> Option<u64> {
     with_unit(text, RATE_UNITS, RATE_ALIASES).map(|(bits, _)| bits)
 }
@@ -171,7 +171,7 @@ pub fn show_duration(duration: Span) -> String {
     if duration == FOREVER { PERMANENT.to_owned() } else { show_span(duration) }
 }
 
-/// A span for people, who read `3.0921s` sooner than `3092100us`. Nothing of it is left out.
+/// Formats a span for display, without rounding: `3.0921s` rather than `3092100us`.
 pub fn say_span(span: Span) -> String {
     let whole = show_span(span);
     let Some((name, unit)) =
@@ -188,7 +188,7 @@ pub fn say_span(span: Span) -> String {
 }
 
 #[test]
-fn people_read_decimals_sooner_than_long_numbers() {
+fn long_numbers_are_displayed_as_decimals() {
     let cases = [
         (3_092_100_000, "3.0921s"),
         (161_100_000, "161.1ms"),
@@ -203,7 +203,7 @@ fn people_read_decimals_sooner_than_long_numbers() {
     }
 }
 
-/// A span for people that may be negative.
+/// Formats a signed span for display.
 pub(crate) fn say_signed_span(ns: i64) -> String {
     let sign = if ns < 0 { "-" } else { "" };
     format!("{sign}{}", say_span(Span::from_ns(ns.unsigned_abs())))
@@ -236,7 +236,7 @@ fn show_with_unit(value: u64, units: &[(&str, u64)]) -> String {
     if value == 0 { format!("0{}", units[units.len() - 1].0) } else { format!("{}{name}", value / unit) }
 }
 
-/// A value and its unit.
+/// Parses a number with a unit, and returns the value and the unit's factor.
 fn with_unit(text: &str, units: &[(&str, u64)], aliases: &[(&str, &[&str])]) -> Option<(u64, u64)> {
     let split = text.find(|c: char| !c.is_ascii_digit() && c != '.' && c != '_')?;
     let (number, word) = text.split_at(split);
@@ -246,7 +246,7 @@ fn with_unit(text: &str, units: &[(&str, u64)], aliases: &[(&str, &[&str])]) -> 
     Some((scaled(number, *unit)?, *unit))
 }
 
-/// `number * unit` exactly; `None` if that is no whole number or too large.
+/// Returns `number * unit` exactly, or `None` if that is fractional or too large.
 fn scaled(number: &str, unit: u64) -> Option<u64> {
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
     let digits = |text: &str| text.bytes().all(|b| b.is_ascii_digit() || b == b'_');
@@ -282,7 +282,7 @@ pub(crate) enum Pattern {
     Rate,
 }
 
-/// What such a number looks like, as a regular expression.
+/// Returns a regular expression for this kind of number.
 pub(crate) fn pattern(of: Pattern) -> String {
     let (units, aliases) = match of {
         Pattern::Span => (SPAN_UNITS, SPAN_ALIASES),

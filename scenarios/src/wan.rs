@@ -8,7 +8,7 @@ use crate::scenario::Scenario;
 use crate::schedule::{FOREVER, Planned};
 use crate::topology::{SiteId, Topology};
 
-/// When the cut begins, after the warm-up.
+/// Start of the partition, relative to the end of the warm-up.
 pub const CUT_AT: Span = Span::from_secs(10);
 
 /// Time for which the fault phase continues after a permanent fault: long enough for sessions to expire and ISRs to shrink.
@@ -58,8 +58,8 @@ pub fn inhabited(topology: &Topology) -> Vec<SiteId> {
     topology.site_ids().filter(|site| topology.hosts_of(*site).next().is_some()).collect()
 }
 
-/// The silent loss of all packets between `site` and the others, or between all sites if none is given. `None` where fewer than two
-/// sites have hosts.
+/// Returns a silent partition between `site` and the other sites, or between all sites if `site` is `None`. Returns
+/// `None` if fewer than two sites have hosts.
 pub fn cut(topology: &Topology, site: Option<SiteId>) -> Option<Fault> {
     let sites = inhabited(topology);
     let place = |site: &SiteId| Place::Site(*site);
@@ -77,9 +77,9 @@ pub fn cut(topology: &Topology, site: Option<SiteId>) -> Option<Fault> {
 }
 
 impl Scenario {
-    /// The same scenario with `fault` for `length`, from [`CUT_AT`] on, in place of all that its file or a seed makes go wrong. The
-    /// fault phase ends with it, or [`PERMANENT_PHASE`] after it begins if `length` is [`FOREVER`]. Expectations that belong to the
-    /// replaced faults are [dropped](Scenario::drop_schedule_expectations).
+    /// Replaces the scenario's explicit and random faults with `fault`, which starts at [`CUT_AT`] and lasts `length`.
+    /// The fault phase ends with it, or [`PERMANENT_PHASE`] after its start if `length` is [`FOREVER`]. Expectations
+    /// that belong to the replaced faults are [dropped](Scenario::drop_schedule_expectations).
     #[must_use]
     pub fn only(&self, name: &str, fault: Fault, length: Span) -> Self {
         let mut scenario = self.only_all(vec![fault], length);
@@ -100,13 +100,13 @@ impl Scenario {
 }
 
 #[test]
-fn a_cut_parts_all_sites_or_one_from_the_others() {
+fn a_cut_separates_all_sites_or_one_from_the_others() {
     let mut scenario = crate::library::find("stretch-cluster").unwrap().scenario().unwrap();
     let show = |scenario: &Scenario, site| cut(&scenario.topology, site).map(|fault| fault.text(scenario));
     assert_eq!(show(&scenario, None).unwrap(), "cut london <-> frankfurt");
     assert_eq!(show(&scenario, Some(SiteId(1))).unwrap(), "cut frankfurt <-> london");
     scenario.topology.sites.push("zurich".to_owned());
-    assert_eq!(show(&scenario, None).unwrap(), "cut london <-> frankfurt", "nobody lives in Zurich");
+    assert_eq!(show(&scenario, None).unwrap(), "cut london <-> frankfurt", "Zurich has no hosts");
     scenario.topology.hosts[0].site = SiteId(2);
     assert_eq!(show(&scenario, None).unwrap(), "partition london | frankfurt | zurich");
     assert_eq!(show(&scenario, Some(SiteId(1))).unwrap(), "cut frankfurt <-> london+zurich");

@@ -19,22 +19,22 @@ use crate::topology::SiteId;
 use crate::wan::{CUT_AT, PERMANENT_PHASE};
 use crate::workload::{ClientGroup, SessionConfig};
 
-/// The scenario of the library that has the article's cluster, with its versions.
+/// The library scenario with the article's cluster and versions.
 pub const ARTICLE: &str = "wan-cut-zero-controllers";
 
-/// Longer than a session lives after a new ZooKeeper leader has begun (18 s and a tick), with the time to elect one.
+/// Controller pause: longer than a ZooKeeper election plus a session timeout (18 s and a tick).
 const PAUSE: Span = Span::from_secs(40);
-/// A process that is killed stays down for this long; its supervisor adds its own delay.
+/// Downtime of a killed process, before the supervisor's own delay.
 const KILLED_FOR: Span = Span::from_secs(1);
 /// A flapping link is down for longer than `syncLimit` and then up for less than a session.
 const FLAP: (Span, Span) = (Span::from_secs(13), Span::from_secs(7));
 
-/// The session of the client that writes to ZooKeeper all the time.
+/// Session timeout of the probe client, which writes to ZooKeeper continuously.
 const PROBE_SESSION: Span = Span::from_secs(18);
-/// Its pause between two writes.
+/// Interval between the probe's writes.
 const PROBE_EVERY: Span = Span::from_secs(1);
 
-/// The lengths of the cut in the table: 5 s to 10 min.
+/// Partition durations in the table: 5 s to 10 min.
 pub const LENGTHS: [Span; 8] = [
     Span::from_secs(5),
     Span::from_secs(10),
@@ -46,41 +46,42 @@ pub const LENGTHS: [Span; 8] = [
     Span::from_secs(600),
 ];
 
-/// What is different from the plain cut.
+/// A variation of the plain network partition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Variant {
     /// All packets between the sites are lost, both ways.
     Plain,
     /// Only packets from the first site to the second are lost.
     OneWay,
-    /// The cut comes and goes.
+    /// The link flaps.
     Flapping,
     /// `zookeeper.session.timeout.ms=6000`, the default before 2.5.
     ShortSessions,
-    /// The controller stands still for 40 s, beginning 2 s before the heal.
+    /// The controller is paused for 40 s, starting 2 s before the partition heals.
     ControllerPause,
     /// Every broker is killed and restarted in the middle of the cut.
     BrokersRestarted,
     /// Every ZooKeeper server is killed and restarted in the middle of the cut.
     ZooKeepersRestarted,
-    /// Only the brokers lose one another; ZooKeeper's traffic passes.
+    /// Only the brokers are partitioned from each other; ZooKeeper traffic passes.
     BrokerOnly,
-    /// Only ZooKeeper's traffic is lost: servers among themselves, and clients of servers at the other site.
+    /// Only ZooKeeper traffic is dropped: between servers, and between clients and the other site's servers.
     ZooKeeperOnly,
     /// Three ZooKeeper servers at the first site, one at the second.
     ThreeAndOne,
-    /// Operators make each site's two servers an ensemble of its own half-way through the cut, and undo it at the heal.
+    /// Operators make each site's two servers a separate ensemble half-way through, and undo this when the partition
+    /// heals.
     OwnQuorums,
-    /// As the controller's pause, with KAFKA-8532 switched on: its cause is not verified, so that no version has it.
+    /// Like `ControllerPause`, with KAFKA-8532 enabled. Its cause is unverified, so no version enables it by default.
     HungEventThread,
-    /// No `tickTime` line in `zoo.cfg`, as in the file that Kafka ships: `QuorumPeerConfig` takes 3000.
+    /// No `tickTime` line in `zoo.cfg`, as in the file that Kafka ships, so `QuorumPeerConfig` uses 3000.
     NoTickTime,
     /// `syncLimit=10`, as for a slow WAN.
     LongSyncLimit,
 }
 
 impl Variant {
-    /// All of them, in the order of the table.
+    /// All variants, in table order.
     pub const ALL: [Self; 14] = [
         Self::Plain,
         Self::NoTickTime,
@@ -98,7 +99,7 @@ impl Variant {
         Self::HungEventThread,
     ];
 
-    /// The word for it.
+    /// Returns the variant's name on the command line.
     pub fn word(self) -> &'static str {
         match self {
             Self::Plain => "plain",
@@ -118,7 +119,7 @@ impl Variant {
         }
     }
 
-    /// What it is about, in one line.
+    /// Returns a one-line description.
     pub fn text(self) -> &'static str {
         match self {
             Self::Plain => "all packets between the sites are dropped",
@@ -140,16 +141,17 @@ impl Variant {
         }
     }
 
-    /// The article's cluster and a cut of length `cut`.
+    /// Returns the article's cluster with a partition of duration `cut`.
     ///
     /// # Panics
-    /// Never: every variant fits the article's cluster.
+    /// Never panics, since every variant fits the article's cluster.
     pub fn scenario(self, cut: Span) -> Scenario {
         self.of(&article(), cut).expect("the article's cluster has two sites with two brokers and two servers each")
     }
 
-    /// A cut of length `cut` in place of all that goes wrong in `base`, with a light load, so that thousands of them can be run.
-    /// `None` if the variant does not fit the cluster: all need two sites, some also ZooKeeper, or hosts for it alone.
+    /// Returns `base` with a partition of duration `cut` as its only fault, and a light load so that thousands of runs
+    /// are feasible. Returns `None` if the variant does not fit the cluster: all need two sites, and some need
+    /// ZooKeeper or dedicated ZooKeeper hosts.
     pub fn of(self, base: &Scenario, cut: Span) -> Option<Scenario> {
         if self.needs_zookeeper() && base.cluster.kafka.quorum.is_some() || self.needs_heal() && cut == FOREVER {
             return None;
@@ -225,7 +227,7 @@ impl Variant {
         )
     }
 
-    /// Whether it is about ZooKeeper's settings or servers.
+    /// Returns whether the variant concerns ZooKeeper's settings or servers.
     fn needs_zookeeper(self) -> bool {
         match self {
             Self::ShortSessions
@@ -245,7 +247,8 @@ impl Variant {
         }
     }
 
-    /// What the variant makes of the cut. `None` if brokers and servers share hosts and only one kind of traffic is meant.
+    /// Returns the variant's network faults, or `None` if it cuts one kind of traffic and brokers share hosts with
+    /// servers.
     fn cut(self, sides: &Sides) -> Option<Vec<Fault>> {
         let [a, b] = sides.sites.map(Place::Site);
         let places = |hosts: &[HostId]| hosts.iter().map(|host| Place::Host(HostSelector::Host(*host))).collect();
@@ -279,7 +282,7 @@ struct Sides {
 }
 
 impl Sides {
-    /// `None` unless exactly two sites have hosts.
+    /// Returns `None` unless exactly two sites have hosts.
     fn of(scenario: &Scenario) -> Option<Self> {
         let topology = &scenario.topology;
         let inhabited = topology.site_ids().filter(|site| topology.hosts_of(*site).next().is_some());
@@ -293,7 +296,7 @@ impl Sides {
         })
     }
 
-    /// Whether a broker and a server stand on one host.
+    /// Returns whether a broker and a metadata server share a host.
     fn share_hosts(&self) -> bool {
         self.brokers.iter().flatten().any(|host| self.servers.iter().flatten().any(|other| other == host))
     }
@@ -311,7 +314,7 @@ fn article() -> Scenario {
     entry.scenario().expect("every scenario of the library is valid")
 }
 
-/// The same cluster with a light load and nothing expected: what comes is what the table is about.
+/// Returns `base` with a light load and no expectations, since the table reports whatever happens.
 fn light(base: &Scenario) -> Scenario {
     let mut scenario = base.clone();
     (scenario.expect, scenario.chaos, scenario.demonstrates) = (Expect::default(), None, None);
@@ -320,7 +323,7 @@ fn light(base: &Scenario) -> Scenario {
     if scenario.cluster.kafka.quorum.is_some() {
         return scenario;
     }
-    // Without a client that writes, an ensemble whose writes hang (ZOOKEEPER-4685) would pass for sound.
+    // Without a writing client, an ensemble whose writes hang (ZOOKEEPER-4685) would look healthy.
     let servers = scenario.cluster.zookeeper.servers.iter().map(|server| server.sid).collect();
     let config = SessionConfig { servers, shuffle: true, session_timeout: PROBE_SESSION, pause: PROBE_EVERY };
     scenario.workload.sessions.push(ClientGroup { host: scenario.workload.admin, count: 1, group: None, config });
@@ -361,7 +364,7 @@ fn a_variant_that_does_not_fit_a_cluster_is_left_out() {
     };
     let mut scenario = article();
     assert_eq!(fits(&scenario), Variant::ALL.len());
-    // Each broker beside a server: neither kind of traffic can be cut alone, and no server moved alone.
+    // With each broker on a server's host, neither kind of traffic can be cut alone, and no server can be moved alone.
     for (server, broker) in scenario.cluster.zookeeper.servers.iter_mut().zip(&scenario.cluster.kafka.brokers) {
         server.host = broker.host;
     }

@@ -1,4 +1,4 @@
-//! What clients do: topics, and the producers and consumers that use them; and clients of ZooKeeper itself.
+//! The workload: topics, their producers and consumers, and direct clients of ZooKeeper.
 
 use std::collections::BTreeSet;
 
@@ -14,64 +14,64 @@ use crate::units::Share;
 pub struct Workload {
     /// Topics, created by the admin client: `topic-0` and so on.
     pub topics: u16,
-    /// Partitions of each.
+    /// Partitions per topic.
     pub partitions: u16,
     /// Replicas of each partition.
     pub replication_factor: u16,
-    /// Records a second, all producers together.
+    /// Total records per second of all producers.
     pub records_per_second: u32,
     /// Bytes of a record's value.
     pub record_size: u32,
-    /// How often every consumer asks for the ends of its partitions, as lag monitors do; never if unset.
+    /// Interval at which every consumer fetches log end offsets, like a lag monitor; `None` disables this.
     pub end_offsets_every: Option<Span>,
-    /// The share of the records that goes to `topic-0-0`, the hottest partition; the rest goes round all partitions evenly.
+    /// Share of records sent to `topic-0-0`, the hottest partition. The rest is spread evenly over all partitions.
     pub skew: Share,
-    /// Whether topics come about by the producers asking for them (`auto.create.topics.enable`), not by the admin client.
+    /// Whether topics are created on first use (`auto.create.topics.enable`) rather than by the admin client.
     pub auto_create_topics: bool,
-    /// Whether its clients stand by: they begin when an operator fails over to their cluster. Consumers read what was mirrored into it
-    /// as well.
+    /// Whether the clients are on standby until an operator fails over to their cluster. Standby consumers also read
+    /// the remote topics mirrored into it.
     #[serde(default)]
     pub stands_by: bool,
-    /// Where the admin client runs.
+    /// Host of the admin client.
     pub admin: HostId,
-    /// Producers. Every one of them writes to all partitions, each the same share of `records_per_second`.
+    /// Producers. Each writes an equal share of `records_per_second`, to all partitions.
     pub producers: Vec<ClientGroup<ProducerConfig>>,
-    /// Consumers. Those of an entry without a group share the partitions for good; the members of a consumer group, which may
-    /// stand in several entries, share them by rebalancing. Each such entry and each group reads all partitions.
+    /// Consumers. Those in an entry without a group divide the partitions statically. Members of a consumer group,
+    /// which may span several entries, divide them by rebalancing. Each such entry and each group reads all partitions.
     pub consumers: Vec<ClientGroup<ConsumerConfig>>,
-    /// Applications with a ZooKeeper session each, in which they own an ephemeral node and write one new node after another.
+    /// ZooKeeper client applications. Each has a session, owns an ephemeral node and keeps creating new nodes.
     pub sessions: Vec<ClientGroup<SessionConfig>>,
 }
 
-/// What an application with a ZooKeeper session is told.
+/// Configuration of a ZooKeeper client application.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionConfig {
     /// The servers of its connect string, in the order written.
     pub servers: Vec<Sid>,
-    /// Whether its first handle shuffles them, as the Java client does, or tries them as they are written. Later handles
-    /// shuffle in any case.
+    /// Whether its first handle shuffles the servers, as the Java client does, or tries them in order. Later handles
+    /// always shuffle.
     pub shuffle: bool,
-    /// The session timeout that it asks for.
+    /// Requested session timeout.
     pub session_timeout: Span,
-    /// From the result of a write to the next write.
+    /// Delay between the result of a write and the next write.
     pub pause: Span,
 }
 
-/// Clients that stand on one host and have the same settings.
+/// Clients that share a host and a configuration.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClientGroup<C> {
-    /// Where they run.
+    /// Their host.
     pub host: HostId,
-    /// How many.
+    /// Number of clients.
     pub count: u16,
-    /// `group.id`: the consumer group that they are members of; none for producers.
+    /// Their consumer group (`group.id`); `None` for producers.
     pub group: Option<Group>,
     /// Their settings.
     pub config: C,
 }
 
 impl Workload {
-    /// Most partitions of a cluster. So many take gigabytes.
+    /// Maximum number of partitions in a cluster. That many take gigabytes of memory.
     const MAX_PARTITIONS: u32 = 100_000;
 
     /// Checks the number of partitions. Call it before anything that lists them, such as [`crate::Scenario::to_yaml`].
@@ -86,7 +86,7 @@ impl Workload {
         Err(format!("{topics} topics of {partitions} partitions are more than {} partitions", Self::MAX_PARTITIONS))
     }
 
-    /// Time between the records of one producer, if there are so many.
+    /// Returns the interval between one producer's records, given the number of producers.
     pub fn interval(&self, producers: u32) -> Span {
         Span::from_secs(1).scaled(u64::from(producers), u64::from(self.records_per_second.max(1)))
     }
@@ -104,7 +104,7 @@ impl Workload {
         self.consumers.iter().filter_map(|entry| entry.group.clone()).collect()
     }
 
-    /// How many producers there are.
+    /// Returns the total number of producers.
     pub fn producer_count(&self) -> u32 {
         self.producers.iter().map(|group| u32::from(group.count)).sum()
     }

@@ -1,11 +1,11 @@
-//! The manual tells of the faults that there are.
+//! Checks that the manual's fault table matches the code.
 
 mod made;
 
 use scenarios::fault::{Hits, Kind, Param, Value};
 
 #[test]
-fn the_table_of_faults_is_that_of_the_code() {
+fn the_fault_table_matches_the_code() {
     let code = |words: &[&str]| words.iter().map(|word| format!("`{word}`")).collect::<Vec<_>>().join(", ");
     let param = |param: &Param| match param.value {
         Value::Words(words) | Value::List(&Value::Words(words)) => format!("`{}` ({})", param.name, code(&words())),

@@ -1,4 +1,4 @@
-//! The JSON Schema of scenario files takes what the reader takes, and knows the same fields. That of Chaos Mesh takes what is written for it.
+//! Checks that the scenario JSON Schema agrees with the parser, and that exported workflows match Chaos Mesh's schema.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -19,7 +19,7 @@ fn tree(text: &str) -> Node {
     yaml::read("scenario", "test", text, |item| item.node.clone()).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"))
 }
 
-/// What others make of a file: plain words are numbers, yes or no, or nothing where they look so and have no quotes.
+/// Converts a tree as other YAML parsers would: unquoted scalars become numbers, booleans or null where possible.
 fn json(lines: &[&str], node: &Node) -> Json {
     let first = lines.get(node.at.line - 1).and_then(|line| line.chars().nth(node.at.column - 1));
     match &node.value {
@@ -36,7 +36,7 @@ fn json(lines: &[&str], node: &Node) -> Json {
     }
 }
 
-/// To be made once: that takes far longer than to look at a file.
+/// Compiles a validator. Reuse it, since this takes far longer than validating a file.
 fn validator(schema: &Json) -> Validator {
     jsonschema::validator_for(schema).expect("it is a schema")
 }
@@ -67,7 +67,7 @@ fn of_the_manual() -> Vec<String> {
 }
 
 #[test]
-fn what_the_reader_takes_is_valid() {
+fn files_that_the_parser_accepts_match_the_schema() {
     let manual = of_the_manual();
     assert!(manual.len() >= 2, "{manual:?}");
     let library = library::list().iter().chain(library::defects());
@@ -79,7 +79,7 @@ fn what_the_reader_takes_is_valid() {
 }
 
 #[test]
-fn what_the_reader_refuses_for_its_form_is_not_valid() {
+fn malformed_files_are_rejected_by_parser_and_schema() {
     for wrong in [
         "description: a scenario without hosts",
         "name: x\nbase: stretch-cluster\ntoplogy: {}",
@@ -100,12 +100,12 @@ fn what_the_reader_refuses_for_its_form_is_not_valid() {
         "name: x\nbase: stretch-cluster\nschedule: {faults: [{at: 1s, for: 1s, fault: cut, from: london, mode: rest}]}",
         "name: x\nbase: stretch-cluster\nschedule: {faults: [{at: 1s, for: 1s, fault: clock-drift, host: zk1.lon, by: 2s}]}",
     ] {
-        assert!(Scenario::parse("wrong", wrong).is_err(), "the reader takes this: {wrong}");
-        assert!(!errors(wrong).is_empty(), "the schema takes this: {wrong}");
+        assert!(Scenario::parse("wrong", wrong).is_err(), "the parser accepts this: {wrong}");
+        assert!(!errors(wrong).is_empty(), "the schema accepts this: {wrong}");
     }
 }
 
-/// The fields that a schema knows at a place, whichever of its forms they belong to.
+/// Returns the fields that a schema allows at `path`, across all its alternatives.
 fn fields_at(schema: &Json, root: &Json, path: &[String]) -> BTreeSet<String> {
     if let Some(name) = schema["$ref"].as_str().and_then(|target| target.strip_prefix("#/$defs/")) {
         return fields_at(&root["$defs"][name], root, path);
@@ -141,7 +141,7 @@ fn maps(node: &Node, path: &[String], found: &mut Vec<Vec<String>>) {
     }
 }
 
-/// The file with a field that nobody asks for in every map at `path`.
+/// Returns the file with an unknown field added to every map at `path`.
 fn with_odd_field(node: &Node, path: &[String]) -> Node {
     let mut node = node.clone();
     match (&mut node.value, path) {
@@ -171,18 +171,18 @@ fn the_schema_knows_the_fields_that_the_reader_knows() {
         maps(&file, &[], &mut all);
         all.sort();
         all.dedup();
-        // The forms of a fault are compared with the reader word by word, beside their table.
+        // Fault entries are checked kind by kind in the fault table's own tests.
         for path in all.iter().filter(|path| !path.iter().any(|name| name == "faults")) {
             let odd = json(&lines, &with_odd_field(&file, path)).to_string();
             let errors = Scenario::parse("odd", &odd).expect_err("the field is unknown");
             let valid = errors
                 .iter()
                 .find_map(|error| error.message.split_once("unknown field `nobody-asks`")?.1.split_once("valid: "));
-            // Keys are names there, or there are too many fields to tell.
+            // The keys are user-defined, or there are too many fields to list.
             let Some((_, valid)) = valid else { continue };
             let valid: BTreeSet<String> = valid.split(", ").map(str::to_owned).collect();
             let mut known = fields_at(&schema, &schema, path);
-            // Whoever reads the file has put the base in its place already.
+            // The parser resolves `base` before it reads the fields.
             known.remove("base");
             if valid.contains("between") {
                 known.retain(|field| field != "from" && field != "to");
@@ -208,7 +208,7 @@ fn workflows_of_chaos_mesh_are_valid() {
     let labelled =
         Options { pods: ["kafka1.lon", "zk1.lon"].into_iter().filter_map(pods).collect(), ..Options::default() };
     let numbered = Options { namespace: "2026".to_owned(), ..labelled.clone() };
-    // Also names that look like numbers, and one without a letter that Kubernetes takes.
+    // Include names that look like numbers, and one with no character that Kubernetes accepts.
     let named = [("stretch", &Options::default()), ("2026", &labelled), ("\u{3b1}", &numbered)];
     let named = named.map(|(name, options)| (Scenario { name: name.to_owned(), ..all_words.clone() }, 0, options));
     let drawn = (0..3).map(|seed| (drawn.clone(), seed, &labelled));

@@ -1,9 +1,9 @@
 name: ack-overtakes-new-leader
 description: |-
-  A defect of 3.8.0 to 3.8.4, switched on: one after the other both followers leave and return to a leader that goes on leading,
-  and are given the writes that hang meanwhile. Where the sync thread of both is faster than the main thread, the leader takes
-  their ACK of the first write for that of NEWLEADER: that write never commits, and all later ones wait for it. With the repaired
-  rule NEWLEADER is acknowledged first.
+  A bug in ZooKeeper 3.8.0 to 3.8.4 makes writes hang. Both followers in turn leave and rejoin the same leader, and
+  receive the writes that are pending. If the sync thread beats the main thread on both, the leader mistakes their ACK
+  of the first write for the ACK of NEWLEADER. That write never commits, and all later ones wait behind it. With the
+  fix, NEWLEADER is acknowledged first.
 
 topology:
   sites: [here]
@@ -36,7 +36,7 @@ phases: {warm_up: 10s, faults: 10s, quiet_hold: 5s, random_timers: false}
 
 schedule:
   faults:
-    # It follows, and acknowledges nothing.
+    # Server 1 stays a follower but acknowledges nothing.
     - {at: 0s, for: 1500ms, fault: stall-disk, host: zk1}
     - {at: 100ms, for: 100ms, fault: kill, process: zk2}
     - {at: 1s, for: 200ms, fault: kill, process: zk1}

@@ -1,9 +1,9 @@
 name: cached-zk-version
 description: |-
-  Two brokers cannot reach each other, and each as a leader writes to ZooKeeper that the other one has left the ISR. The
-  answer does not arrive, and the repeated write meets another version. The leader keeps the version that it has and
-  tries again with it every few seconds: producers wait for as long as the other broker is away, and even then the
-  stored ISR lacks it for ever. With the repaired rule the leader reads what stands there, and finds its own write.
+  A leader gets stuck on a stale cached zkVersion. Two brokers cannot reach each other, and each, as a leader, writes
+  to ZooKeeper to remove the other from the ISR. The response is lost, and the retry hits a version conflict. The
+  leader retries with its cached version every few seconds: producers block while the other broker is unreachable, and
+  the stored ISR lacks that broker permanently. With the fix, the leader reads the znode and recognises its own write.
 
 topology:
   sites: [london]
@@ -48,13 +48,13 @@ phases: {warm_up: 20s, faults: 50s, quiet_hold: 5s, quiet_limit: 60s, random_tim
 
 schedule:
   faults:
-    # Broker 3 is the controller, whoever was it before ...
+    # Makes broker 3 the controller ...
     - {at: 1s, for: 16s, fault: kill, process: broker1}
-    # ... and the other two lead again by 30 seconds, as preferred leaders.
+    # ... and the other two are preferred leaders again by 30 s.
     - {at: 1s, for: 16s, fault: kill, process: broker2}
-    # Out of the ISR five seconds to seven and a half later ...
+    # The ISR shrinks 5 to 7.5 s later ...
     - {at: 31s, for: 18s, fault: cut, between: [kafka1, kafka2]}
-    # ... of which ZooKeeper hears, and nobody hears of ZooKeeper.
+    # ... and ZooKeeper receives the write, but its response is lost.
     - {at: 34s, for: 10s, fault: cut, from: zk1, to: [kafka1, kafka2]}
 
 demonstrates: {law: L-ISR-FULL, within: 1}

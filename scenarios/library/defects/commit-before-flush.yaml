@@ -1,7 +1,8 @@
 name: commit-before-flush
 description: |-
-  The mirror does not reach one of the brokers that it writes to, and stores the positions of what it has read on the other one. Then it is
-  killed. It goes on behind records that never got there. With the repaired rule it stores what the target has acknowledged.
+  MirrorMaker loses records by committing offsets before the target acknowledges them. The worker cannot reach one of
+  the target brokers, but commits the offsets of the records it has read through the other. It is then killed, and
+  resumes past records that never arrived. With the fix, it commits only what the target has acknowledged.
 
 topology:
   sites: [london, frankfurt]

@@ -1,8 +1,9 @@
 name: commit-before-up-to-date
 description: |-
-  A defect of every 3.8 release, switched on: server 1 returns while a client always has a write under way. The COMMIT of what was
-  outstanding when it was synchronised reaches it between NEWLEADER and UPTODATE, finds nothing, and throws it back to LOOKING,
-  time after time. With the repaired rule it keeps the COMMIT until it serves.
+  A bug in every ZooKeeper 3.8 release keeps a follower from rejoining. Server 1 returns while a client always has a
+  write in flight. The COMMIT of a write that was pending during synchronisation arrives between NEWLEADER and
+  UPTODATE, matches nothing, and sends the server back to LOOKING, again and again. With the fix, the server queues
+  the COMMIT until it is serving.
 
 topology:
   sites: [here]

@@ -1,9 +1,11 @@
 name: commit-previous-epoch
 description: |-
-  Controllers 101 and 102 have records that nobody else has when they go down. Controller 103 is elected by the other two, writes the first record of its
-  epoch, and goes down with them before they have it on their disks. Then 101 leads again. Three of five have the old records now, and these count as
-  committed, although 102 has yet to flush the first record of the new epoch. The power fails, and 103 is elected, which has never had them. In the
-  repaired version 101 waits for that first record: whoever has flushed it does not vote for 103.
+  A Raft leader commits records of an earlier epoch too early. Controllers 101 and 102 go down with records that no
+  other controller has. The other two elect 103, which writes the first record of its epoch; all three go down before
+  the other two have flushed it. Then 101 leads again. Three of five now have the old records, which count as
+  committed although 102 has not yet flushed the first record of the new epoch. The power fails, and 103, which never
+  had them, is elected. With the fix, 101 waits for that first record, since a controller that has flushed it will not
+  vote for 103.
 
 topology:
   sites: [london]
@@ -21,7 +23,7 @@ cluster:
     mode: kraft
     defects: [commit-previous-epoch]
     controllers: {101: controller1, 102: controller2, 103: controller3, 104: controller4, 105: controller5}
-    # Nobody stands for election by chance before the one whose turn it is.
+    # A long timeout keeps other controllers from standing for election out of turn.
     options: {controller.quorum.election.timeout.ms: 8000}
     brokers: {1: kafka1}
 

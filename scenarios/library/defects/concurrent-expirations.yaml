@@ -1,8 +1,9 @@
 name: concurrent-expirations
 description: |-
-  Frankfurt is cut off, and then the active controller dies. The next one gives every broker a new session, so that those of Frankfurt's two
-  brokers end in the same instant. Each is taken out of the ISRs as if the other were still there: whoever went first is back in them when the
-  second one goes. Since 3.0 one is fenced after the other.
+  Two broker sessions that expire together leave a fenced broker in the ISR. Frankfurt is partitioned, and then the
+  active controller dies. Its successor gives every broker a new session, so those of Frankfurt's two brokers expire
+  at the same instant. Each is removed from the ISRs as if the other were still there, so removing the second puts the
+  first back. Since 3.0, brokers are fenced one at a time.
 
 topology:
   sites: [london, frankfurt]

@@ -1,8 +1,8 @@
 name: consumer-blind-to-truncation
 description: |-
-  An unclean election takes records away that a consumer has read, and others take their offsets before it can reach
-  the new leader. It goes on where it was and never reads them. With the repaired rule it asks the new leader first
-  whether its position is still in its history, and goes back to where the histories part.
+  A consumer misses a log truncation. An unclean election discards records that the consumer has read, and new records
+  reuse their offsets before it can reach the new leader. It continues from its old offset and never reads them. With
+  the fix, it first validates its offset with the new leader and rewinds to the point of divergence.
 
 topology:
   sites: [london]
@@ -46,7 +46,7 @@ phases: {warm_up: 20s, faults: 48s, quiet_hold: 5s, random_timers: false}
 schedule:
   faults:
     - {at: 2s, for: 16s, fault: kill, process: broker2}
-    # Broker 1 has gone on alone; broker 2 is back before its session ends.
+    # Broker 1 has continued alone; broker 2 returns before broker 1's session expires.
     - {at: 12s, for: 34s, fault: kill, process: broker1}
     - {at: 14s, for: 30s, fault: cut, between: [reader, kafka2]}
 

@@ -1,8 +1,9 @@
 name: controller-vacancy-missed
 description: |-
-  An operator deletes `/controller` of the only broker that is up, to move the controller, and again while the broker takes over for the
-  second time. The watch on the node was spent on its creation; when it is armed again, after the failover, there is no node. The
-  broker resigns and waits for somebody to be elected. No release has a fix; with our rule it stands for election itself.
+  The cluster is left without a controller. An operator deletes `/controller` while only one broker is up, and deletes
+  it again while that broker is taking over. The watch already fired on the node's creation, and by the time it is set
+  again after the failover, the node is gone. The broker resigns and waits for another to be elected. No release has a
+  fix; with Faultline's, the broker stands for election itself.
 
 topology:
   sites: [london, frankfurt]

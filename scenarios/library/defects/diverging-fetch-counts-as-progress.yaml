@@ -1,8 +1,9 @@
 name: diverging-fetch-counts-as-progress
 description: |-
-  Broker 1 is cut off from the cluster, but not from its clients: it goes on appending while others are elected. Then
-  it follows them, and its first fetch, from the end of a log that parts from theirs, takes it into the ISR; it hears
-  a second later where to cut its log. With the repaired rule a fetch that is told to cut counts for nothing.
+  A follower with a diverged log joins the ISR. Broker 1 is partitioned from the cluster but not from its clients, and
+  keeps appending while other leaders are elected. When it becomes a follower, its first fetch, from the end of its
+  diverged log, adds it to the ISR; it learns where to truncate only a second later. With the fix, a diverging fetch
+  does not count as progress.
 
 topology:
   sites: [london]
@@ -47,7 +48,7 @@ phases: {warm_up: 20s, faults: 36s, quiet_hold: 5s, random_timers: false}
 schedule:
   faults:
     - {at: 2s, for: 13s, fault: cut, between: [kafka1, [kafka2, kafka3, zk1]]}
-    # The answers to its first fetches take their time.
+    # Delays the responses to its first fetches.
     - {at: 14s, for: 20s, fault: impair, from: [kafka2, kafka3], to: kafka1, delay: 1s}
 
 demonstrates: {law: R-CANDIDATE-COMPLETE, within: 1}

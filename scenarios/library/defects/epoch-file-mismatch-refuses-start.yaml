@@ -1,8 +1,8 @@
 name: epoch-file-mismatch-refuses-start
 description: |-
-  A defect of every release but 3.4.6's line, switched on: server 1 misses an election, and is given the new epoch's transactions
-  when it returns. Its process is killed when they are on its slow disk and `currentEpoch` is not. It refuses every start from then
-  on. With the repaired rule it knows that it had entered the epoch.
+  A ZooKeeper server permanently fails to start, in every release except the 3.4.6 line. Server 1 misses an election
+  and receives the new epoch's transactions when it returns. It is killed after they reach its slow disk but before
+  `currentEpoch` does, and refuses to start from then on. With the fix, it recognises that it had entered the epoch.
 
 topology:
   sites: [here]

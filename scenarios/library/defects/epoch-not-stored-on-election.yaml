@@ -1,10 +1,10 @@
 name: epoch-not-stored-on-election
 description: |-
-  Broker 1 dies, and the follower that is elected next appends records that nobody fetches. It dies as well; the last
-  replica is elected and, alone in the ISR, takes no record. The second leader returns and asks for the end of its
-  epoch. The third knows neither that epoch nor, before its first append, its own: the second has nothing better than
-  its high watermark, and cuts committed records. With the repaired rule the third has noted its epoch when it was
-  elected.
+  A follower truncates committed records because the leader has not recorded its own epoch. Broker 1 dies, and the
+  next leader appends records that no follower fetches. It dies too; the last replica is elected and, alone in the
+  ISR, accepts no writes. The second leader returns and asks for the end offset of its epoch. The third knows neither
+  that epoch nor, before its first append, its own, so the second falls back to its high watermark and truncates
+  committed records. With the fix, a leader records its epoch when it is elected.
 
 topology:
   sites: [london]
@@ -51,9 +51,9 @@ schedule:
   faults:
     # The second leader has no follower.
     - {at: 2s, for: 26s, fault: cut, between: [kafka2, kafka3]}
-    # Elected at about ten seconds: the first in-sync follower.
+    # The first in-sync follower is elected at about 10 s.
     - {at: 3s, for: 32s, fault: kill, process: broker1}
-    # And at 22 seconds broker 3, where broker 2 led.
+    # At 22 s, broker 3 takes over the partitions that broker 2 led.
     - {at: 16s, for: 8s, fault: kill, process: broker2}
 
 demonstrates: {law: R-TRUNC-BELOW-HW, within: 4}

@@ -1,10 +1,11 @@
 name: epoch-query-too-coarse
 description: |-
-  Broker 1 comes back and is elected again as the preferred leader, while it and broker 2, which led meanwhile, cannot
-  reach each other: broker 2 keeps records that broker 1 never fetched. Broker 1 appends others in their place and dies;
-  broker 2 is elected, with an epoch that begins behind its own. Broker 3, which holds what broker 1 appended, asks for
-  the end of that epoch; broker 2 does not know it, and answers with the start of the next one. With the repaired rule
-  it names the epoch before, and where that ends.
+  Replicas diverge because a leader epoch query gets too coarse an answer. Broker 1 returns and is re-elected as
+  preferred leader while it cannot reach broker 2, the interim leader, which keeps records that broker 1 never
+  fetched. Broker 1 appends different records at those offsets and dies. Broker 2 is elected, and its new epoch starts
+  after its own records. Broker 3, which has broker 1's records, asks for the end of their epoch; broker 2 does not
+  know that epoch and answers with the start of the next. With the fix, it returns the previous epoch and its end
+  offset.
 
 topology:
   sites: [london]
@@ -48,11 +49,11 @@ phases: {warm_up: 20s, faults: 40s, quiet_hold: 5s, random_timers: false}
 
 schedule:
   faults:
-    # Its partitions are led by another one.
+    # Another broker takes over its partitions.
     - {at: 2s, for: 6s, fault: kill, process: broker1}
     # Broker 1 has joined the ISR again.
     - {at: 14s, for: 24s, fault: cut, between: [kafka1, kafka2]}
-    # It was elected as preferred leader meanwhile.
+    # By now it has been elected as preferred leader.
     - {at: 21s, for: 15s, fault: kill, process: broker1}
 
 demonstrates: {law: R-LOG-MATCH, within: 8}

@@ -1,9 +1,10 @@
 name: expired-under-way
 description: |-
-  A producer and the leader that it writes to are cut off together for ten minutes. The leader takes what it gets, and cannot commit it. Records
-  expire after `delivery.timeout.ms`, ten minutes as well. Those of the second batch do so on its first attempt, and the producer goes on behind
-  them as if nothing were missing. The next leader has neither, and refuses all that follows as out of order, for ten minutes more. With
-  the repaired rule the producer begins a new epoch.
+  Expired batches leave a gap in a producer's sequence numbers. A producer and its leader are partitioned together for
+  ten minutes, so the leader appends records but cannot commit them. They expire after `delivery.timeout.ms`, also ten
+  minutes. The second batch expires on its first attempt, and the producer continues its sequence as if nothing were
+  missing. The next leader has neither batch, and rejects everything that follows as out of order for ten more
+  minutes. With the fix, the producer bumps its epoch.
 
 topology:
   sites: [london, frankfurt]

@@ -1,9 +1,10 @@
 name: fetch-without-epoch
 description: |-
-  Broker 3 holds records of broker 1 that broker 2 lacks, and hears of no election any more. Broker 1 dies and broker 2
-  is elected; broker 1 returns, cuts those records, and is elected again as the preferred leader. Broker 3 can fetch
-  from it once more, at an offset that broker 1 has by now, and nobody sees that the epoch is another one. With the
-  repaired rule its fetches carry the epoch that it believes in, and are refused.
+  A follower with stale metadata diverges because fetches carry no leader epoch. Broker 3 has records from broker 1
+  that broker 2 lacks, and stops receiving leader changes. Broker 1 dies and broker 2 is elected; broker 1 returns,
+  truncates those records and is re-elected as preferred leader. Broker 3 fetches from it again at an offset that now
+  exists, and neither notices that the epoch has changed. With the fix, fetches carry the follower's leader epoch and
+  are rejected.
 
 topology:
   sites: [london]
@@ -52,9 +53,9 @@ schedule:
   faults:
     # Only broker 3 fetches what broker 1 appends now.
     - {at: 2s, for: 3s, fault: cut, between: [kafka1, kafka2]}
-    # It hears of no election, but keeps its session.
+    # Broker 3 misses the elections but keeps its session.
     - {at: 4s, for: 40s, fault: cut, between: [kafka3, [kafka2, kafka4]]}
-    # Broker 1 has had time to lead again.
+    # Lasts until broker 1 leads again.
     - {at: 4s, for: 28s, fault: cut, between: [kafka3, kafka1]}
     # Broker 2 is elected, broker 1 returns and is elected again before long.
     - {at: 4s, for: 10s, fault: kill, process: broker1}

@@ -1,10 +1,10 @@
 name: first-batch-overtaken
 description: |-
-  A topic is created while the line between the brokers is slow. A producer far away knows already who leads; that broker hears of it later
-  than it should. The first batches come too early and are refused, the next one is under way by then and finds the leader in office.
-  Kafka 2.5 to 4.4 accepts it, since it may hold any sequence of a producer that it does not know. From then on the first batches are out of
-  order, until the producer gives them up: their records are lost. With the repaired rule nothing but the first sequence begins a log in
-  which nothing ever stood.
+  A producer's first batches are lost when a later one overtakes them. A topic is created while the link between the
+  brokers is slow, so a distant producer learns who the leader is before that broker does. The first batches arrive
+  too early and are rejected; the next is already in flight and arrives once the broker leads. Kafka 2.5 to 4.4
+  accepts it, since an unknown producer may start at any sequence number. The first batches are then out of order
+  until they expire. With the fix, only the first sequence number is accepted on a log that has never held records.
 
 topology:
   sites: [london, frankfurt]

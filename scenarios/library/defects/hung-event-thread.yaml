@@ -1,10 +1,10 @@
 name: hung-event-thread
 description: |-
-  A broker dies while the controller's host is cut off from ZooKeeper. The other leaders ask the controller for smaller
-  ISRs, and it waits for ZooKeeper. Its session ends. The event thread is woken and asks ZooKeeper again, in the very
-  instant in which the thread that delivers answers ends: the answer is told to nobody. The event thread waits for it for
-  ever, the creation of the new session waits for the event thread. No release has a fix; with our rule a wait ends with
-  its session.
+  The controller's event thread hangs permanently. A broker dies while the controller's host is partitioned from
+  ZooKeeper. The other leaders ask the controller to shrink their ISRs, and it waits for ZooKeeper until its session
+  expires. The event thread wakes and retries just as the thread that delivers responses exits, so the response is
+  never delivered. The event thread waits forever, and the new session waits for the event thread. No release has a
+  fix; with Faultline's, a wait ends when its session does.
 
 topology:
   sites: [london]

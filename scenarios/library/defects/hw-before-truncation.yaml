@@ -1,8 +1,9 @@
 name: hw-before-truncation
 description: |-
-  Broker 1 is cut off from the cluster, but not from its clients: it goes on appending while others are elected and
-  get records of their own. Then it follows them, and takes the new leader's high watermark for its own log before it
-  cuts that. With the repaired rule it cuts first and leaves the rest of that answer alone.
+  A follower updates its high watermark before truncating. Broker 1 is partitioned from the cluster but not from its
+  clients, and keeps appending while other leaders are elected and accept records of their own. When it becomes a
+  follower, it applies the new leader's high watermark to its diverged log. With the fix, it truncates first and
+  ignores the rest of that response.
 
 topology:
   sites: [london]

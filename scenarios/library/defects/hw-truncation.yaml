@@ -1,8 +1,8 @@
 name: hw-truncation
 description: |-
-  Broker 1 dies. Of each partition that it led one follower is elected and the other follows that one: it cuts its log
-  to its own high watermark, which is one answer behind the committed one, and with it a record that was acknowledged.
-  With the repaired rule it asks the new leader where its epoch ends.
+  A follower truncates to its high watermark and drops an acknowledged record. Broker 1 dies, and for each partition
+  it led, one follower is elected. The other truncates to its own high watermark, which lags the leader's by one fetch
+  response. With the fix, it asks the new leader for the end offset of its epoch.
 
 topology:
   sites: [london]
@@ -45,7 +45,7 @@ phases: {warm_up: 20s, faults: 15s, quiet_hold: 5s, random_timers: false}
 
 schedule:
   faults:
-    # The session lasts six seconds more.
+    # The session expires six seconds later.
     - {at: 2s, for: 10s, fault: kill, process: broker1}
 
 demonstrates: {law: R-TRUNC-BELOW-HW, within: 1}

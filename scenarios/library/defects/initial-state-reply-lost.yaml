@@ -1,9 +1,9 @@
 name: initial-state-reply-lost
 description: |-
-  A topic of 400 partitions is being created over a slow line when ZooKeeper's answers cease to arrive. It has created the first state of
-  a partition; the controller asks for that again over a new connection, and hears that it is there. It takes that for a failure:
-  the leader that the state names is never told, and clients find a partition without one. With the repaired rule the controller
-  reads the state that is there, and goes on with it.
+  A new partition is left without a leader. A topic with 400 partitions is being created over a slow link when
+  ZooKeeper's responses stop arriving. ZooKeeper has created a partition's initial state; the controller retries on a
+  new connection, finds that the node exists, and treats that as a failure. The leader named in the state is never
+  notified. With the fix, the controller reads the existing state and continues with it.
 
 topology:
   sites: [london, frankfurt]
@@ -22,7 +22,7 @@ cluster:
   kafka:
     defects: [initial-state-reply-lost]
     options:
-      # One after the other, so that the creation takes half a minute.
+      # One request at a time, so that creating the topic takes half a minute.
       zookeeper.max.in.flight.requests: 1
     brokers:
       1: {host: kafka1}
@@ -43,7 +43,7 @@ phases: {warm_up: 20s, faults: 20s, quiet_hold: 5s, quiet_limit: 120s, random_ti
 
 schedule:
   faults:
-    # For longer than clients wait for an answer, 12 of the 18 seconds of their sessions.
+    # Longer than the clients' read timeout, which is 12 s of their 18 s session.
     - {at: 1s, for: 14s, fault: cut, from: zk1, to: [kafka1, kafka2]}
 
 demonstrates: {law: L-METADATA-CONVERGES}

@@ -1,9 +1,9 @@
 name: isr-join-at-lagging-hw
 description: |-
-  Broker 4 is cut off until it has left the ISR. The leader dies; the new one does not know that the last record is
-  committed, since the third replica cannot reach it. Broker 4, catching up record by record over a slow path, passes
-  its high watermark and joins the ISR without the record. With the repaired rule it has to reach the start of the
-  leader's epoch.
+  A follower joins the ISR without a committed record. Broker 4 is partitioned until it leaves the ISR. The leader
+  dies, and its successor does not know that the last record is committed, because the third replica cannot reach it.
+  Broker 4 catches up record by record over a slow link, reaches the new leader's high watermark and joins the ISR
+  without that record. With the fix, it must also reach the start of the leader's epoch.
 
 topology:
   sites: [london]
@@ -52,12 +52,12 @@ schedule:
   faults:
     # Out of the ISR after ten to fifteen seconds.
     - {at: 2s, for: 25s, fault: cut, between: [kafka4, [kafka1, kafka2, kafka3]]}
-    # Whichever of the two leads next lacks the other.
+    # Whichever of the two leads next cannot reach the other.
     - {at: 18s, for: 24s, fault: cut, between: [kafka2, kafka3]}
     - {at: 20s, for: 25s, fault: impair, from: [kafka1, kafka2, kafka3], to: kafka4, delay: 50ms}
-    # Its session ends at 27 or 28 seconds, when broker 4 is back.
+    # Its session expires at 27 or 28 s, when broker 4 is back.
     - {at: 22s, for: 15s, fault: kill, process: broker1}
-    # Nobody waits for a retransmission.
+    # Avoids waiting for TCP retransmissions.
     - {at: 27s, for: 1s, fault: reset-connections, between: [kafka4, [kafka1, kafka2, kafka3]]}
 
 demonstrates: {law: R-ISR-JOIN-RULE, within: 8}

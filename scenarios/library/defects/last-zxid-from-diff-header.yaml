@@ -1,8 +1,8 @@
 name: last-zxid-from-diff-header
 description: |-
-  A defect of releases before 3.4.11, switched on: server 1 returns and is behind; its line is slow, and the connection breaks
-  between the header of the DIFF and the transactions. It keeps the header's zxid for its own, is sent nothing of what it missed,
-  and lacks it for good. With the repaired rule a transaction counts once it is applied.
+  A ZooKeeper follower permanently misses transactions, in releases before 3.4.11. Server 1 returns and catches up
+  over a slow link, and the connection breaks between the DIFF header and the transactions. It adopts the header's
+  zxid as its own, so it is never sent what it missed. With the fix, a transaction counts only once it is applied.
 
 topology:
   sites: [here]

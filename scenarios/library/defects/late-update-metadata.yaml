@@ -1,9 +1,10 @@
 name: late-update-metadata
 description: |-
-  The brokers of the two sites lose one another for a minute, while ZooKeeper's traffic passes. The controller gives up an
-  UpdateMetadata after request.timeout.ms and repeats it over another connection; but the closed connection's kernel still has the
-  first one, and delivers it after the heal, behind all that followed. The broker takes it, and serves an ISR of before.
-  With the repaired rule it drops what tells of an older state than it knows.
+  A delayed UpdateMetadata request overwrites newer metadata. The brokers of the two sites are partitioned for a
+  minute, while ZooKeeper traffic passes. The controller times out an UpdateMetadata after request.timeout.ms and
+  retries on a new connection. The kernel still holds the first request and delivers it when the partition heals,
+  after all later ones. The broker accepts it and serves a stale ISR. With the fix, it drops updates older than its
+  current state.
 
 topology:
   sites: [london, frankfurt]

@@ -1,8 +1,9 @@
 name: leader-found-in-vain
 description: |-
-  Files name one controller of three to be asked for the leader. Broker 1 does not reach the leader for 5 s, asks that one, and is told who leads. It
-  goes on asking the same one, and hears of no metadata any more: what becomes of broker 3 is news to it for ever. In the repaired version it
-  turns to the leader again.
+  A broker stops receiving metadata after a brief partition from the quorum leader. Only one of three controllers is a
+  bootstrap server. Broker 1 cannot reach the leader for 5 s, asks the bootstrap controller, and learns who leads. It
+  keeps asking that controller anyway, so it never learns what happens to broker 3. With the fix, it returns to the
+  leader.
 
 topology:
   sites: [london]

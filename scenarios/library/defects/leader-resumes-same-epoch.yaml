@@ -1,8 +1,9 @@
 name: leader-resumes-same-epoch
 description: |-
-  The host of the active controller loses power while its disk is slow, and is back before the others miss it. The record that it wrote
-  last is gone there, and the others have it. It leads on in the same epoch and writes another one in its place. In the repaired version it
-  resigns, and is elected in another epoch or not at all.
+  A restarted Raft leader resumes its epoch with a shorter log. The active controller's host loses power while its
+  disk is slow, and is back before the others notice. It has lost its last record, which the others have. It keeps
+  leading in the same epoch and writes a different record at that offset. With the fix, it resigns and can only be
+  elected in a new epoch.
 
 topology:
   sites: [london]
@@ -20,7 +21,7 @@ cluster:
     mode: kraft
     defects: [leader-resumes-same-epoch]
     controllers: {101: controller1, 102: controller2, 103: controller3}
-    # The others wait for as long as its host takes.
+    # The others wait until its host is back.
     options: {default.replication.factor: 3, min.insync.replicas: 2, controller.quorum.fetch.timeout.ms: 20000}
     brokers: {1: kafka1, 2: kafka2, 3: kafka3}
 

@@ -1,8 +1,9 @@
 name: leader-without-address
 description: |-
-  A broker has just joined a cluster with one controller, and its host loses power before anything of the metadata log has reached the disk. The file
-  that says who leads has, since that one is flushed. Where the leader listens stood in the log. The broker starts, asks the controller, and
-  ends with the first answer; so it does at each start. In the repaired version it follows the leader that has answered.
+  A broker crashes on every start because it knows the quorum leader but not its address. It has just joined a cluster
+  with one controller when its host loses power, before any of the metadata log is on disk. The file that names the
+  leader was flushed, but the leader's address was in the log. On each start, the broker queries the controller and
+  exits on the first response. With the fix, it follows the leader that responded.
 
 topology:
   sites: [london]

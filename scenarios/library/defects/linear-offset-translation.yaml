@@ -1,8 +1,9 @@
 name: linear-offset-translation
 description: |-
-  The line to the mirror is too narrow, so that its copy ends far behind the group that reads the source. The group's position is translated
-  by its distance from the last known point, and lies behind the end of the copy: whoever goes on there waits, and then passes records by.
-  With the repaired rule it is one behind the known point at most.
+  MirrorMaker translates a group's offset past the end of the remote topic. The link is too slow, so the remote topic
+  lags far behind the group that reads the source. The group's offset is translated by its distance from the last
+  offset sync, and lands past the log end: a consumer that fails over waits and then skips records. With the fix, a
+  translated offset is at most one past the offset sync.
 
 topology:
   sites: [london, frankfurt]

@@ -1,8 +1,9 @@
 name: list-offsets-not-monotonic
 description: |-
-  Broker 1 dies a moment after it acknowledged records that the others hold but do not know to be committed. They
-  cannot reach each other, so that whoever leads next does not learn it either; asked for the end of the log it names
-  its own, lower high watermark. With the repaired rule it answers that the end is not available yet.
+  The latest offset goes backwards after a leader change. Broker 1 dies just after acknowledging records that its
+  followers have but do not know to be committed. They cannot reach each other, so the next leader does not find out,
+  and answers ListOffsets with its own, lower high watermark. With the fix, it responds that the offset is not
+  available yet.
 
 topology:
   sites: [london]

@@ -1,7 +1,8 @@
 name: lost-tasks-forgotten
 description: |-
-  One of two workers is killed and comes back at once. Nothing is to be held back for it, but its task is left out for a delay of nothing,
-  after which nobody looks again: half of the topic is copied no more. With the repaired rule the task is given away at once.
+  A MirrorMaker task is never reassigned. One of two workers is killed and returns immediately. The rebalance delay is
+  zero, but its task is still held back and no later rebalance is scheduled, so half of the topic is no longer
+  mirrored. With the fix, the task is reassigned immediately.
 
 topology:
   sites: [london, frankfurt]

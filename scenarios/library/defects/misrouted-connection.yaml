@@ -1,8 +1,9 @@
 name: misrouted-connection
 description: |-
-  A broker restarts while its resolver gives it another broker's address for `kafka3`, as after a move. It fetches from that one what it
-  should fetch from kafka3, is told UNKNOWN_TOPIC_OR_PARTITION or NOT_LEADER_OR_FOLLOWER, asks again over the same connection, and does
-  so long after the resolver is right again. With the repaired rule the wrong broker hangs up, and the next connection is a right one.
+  A follower keeps fetching from the wrong broker. It restarts while its resolver returns another broker's address for
+  `kafka3`, as after a move. Its fetches get UNKNOWN_TOPIC_OR_PARTITION or NOT_LEADER_OR_FOLLOWER, and it retries on
+  the same connection long after DNS is correct again. With the fix, the wrong broker closes the connection, and the
+  next one reaches the right broker.
 
 topology:
   sites: [london, frankfurt]

@@ -1,8 +1,8 @@
 name: new-leader-ack-before-sync
 description: |-
-  A defect of 3.8.0 to 3.8.4, switched on: server 1, whose disk is slow, returns after a while and is given what it missed. It
-  acknowledges NEWLEADER when it has stored the epoch, and loses power before its sync thread has written the transactions. With
-  the repaired rule it writes them first.
+  A ZooKeeper 3.8.0 to 3.8.4 follower acknowledges NEWLEADER before its data is durable. Server 1, which has a slow
+  disk, returns and receives the transactions it missed. It acknowledges NEWLEADER once it has stored the epoch, and
+  loses power before its sync thread has written the transactions. With the fix, it writes them first.
 
 topology:
   sites: [here]

@@ -1,8 +1,8 @@
 name: no-broker-generation
 description: |-
-  Broker 3 is killed and starts again. Its node goes with its session and is there again before the controller, whose
-  link to ZooKeeper is slow, looks: without broker epochs the controller takes the new process for the old one and tells
-  it nothing. With the repaired rule the czxid betrays it.
+  Without broker epochs, the controller misses a quick restart. Broker 3 is killed and restarts. Its znode disappears
+  and is recreated before the controller, whose link to ZooKeeper is slow, reads it. The controller mistakes the new
+  process for the old one and sends it nothing. With the fix, the czxid reveals the restart.
 
 topology:
   sites: [london]

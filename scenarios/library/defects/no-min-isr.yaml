@@ -1,7 +1,7 @@
 name: no-min-isr
 description: |-
-  min.insync.replicas is 2, and two of three brokers die. The third goes on alone and answers acks=all. With the
-  repaired rule it refuses the writes until a second replica is back.
+  A leader ignores min.insync.replicas. It is set to 2, and two of three brokers die. The third keeps acknowledging
+  acks=all writes alone. With the fix, it rejects them until a second replica is back.
 
 topology:
   sites: [london]

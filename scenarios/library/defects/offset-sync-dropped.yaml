@@ -1,8 +1,8 @@
 name: offset-sync-dropped
 description: |-
-  A mirror has been cut off from its source for a while. What it copies then is due for many known points at once; ten may be under way, and
-  the others are dropped as if they had been written. Whoever fails over begins far behind until the next ones are due. With the repaired
-  rule points wait for their turn.
+  MirrorMaker drops offset syncs when many are due at once. After a long partition from its source, a mirror catches
+  up and produces many offset syncs. Only ten may be in flight, and the rest are dropped as if they had been written.
+  Until the next ones are due, a consumer that fails over starts far behind. With the fix, offset syncs are queued.
 
 topology:
   sites: [london, frankfurt]

@@ -1,9 +1,10 @@
 name: own-write-taken-for-conflict
 description: |-
-  Two brokers cannot reach each other, and a leader asks the controller for an ISR without the other one. ZooKeeper applies the
-  controller's write, the answer is lost with the connection, and the repeated write meets the version that the first one
-  made. The leader is told INVALID_UPDATE_VERSION, and its ISR change stays under way until somebody raises the leader epoch,
-  which nobody does. With the repaired rule the controller reads the state, finds its own write, and answers with it.
+  The controller mistakes its own ISR update for a conflict. Two brokers cannot reach each other, and a leader asks
+  the controller to remove the other from the ISR. ZooKeeper applies the write, the response is lost with the
+  connection, and the retry conflicts with the first attempt. The leader gets INVALID_UPDATE_VERSION, and its ISR
+  change stays pending until the next leader epoch, which never comes. With the fix, the controller reads the state,
+  recognises its own write and returns it.
 
 topology:
   sites: [london]
@@ -45,9 +46,9 @@ phases: {warm_up: 20s, faults: 20s, quiet_hold: 5s, quiet_limit: 60s, random_tim
 
 schedule:
   faults:
-    # Out of the ISR five seconds to seven and a half later, through the controller ...
+    # The ISR shrinks 5 to 7.5 s later, through the controller ...
     - {at: 2s, for: 16s, fault: cut, between: [kafka1, kafka2]}
-    # ... whose write ZooKeeper applies, and whose answer does not arrive.
+    # ... whose write ZooKeeper applies, but the response is lost.
     - {at: 5s, for: 12s, fault: cut, from: zk1, to: [kafka1, kafka2]}
 
 demonstrates: {law: L-ISR-FULL, within: 12}

@@ -1,9 +1,9 @@
 name: poisoned-request-batch
 description: |-
-  Broker 3 dies, and the controller, whose link to ZooKeeper is slow, is about to take it out of the ISRs when an
-  operator deletes `/controller`. Its write fails, it resigns, and what it had gathered for broker 3 stays in its batch.
-  When it is elected again, that batch keeps it from telling any broker of its replicas. No release has a fix; with our
-  rule a resignation clears the batches.
+  A stale request batch blocks a re-elected controller. Broker 3 dies, and the controller, whose link to ZooKeeper is
+  slow, is about to remove it from the ISRs when an operator deletes `/controller`. Its write fails and it resigns,
+  but the requests queued for broker 3 stay in its batch. When it is elected again, that batch stops it from sending
+  replica states to any broker. No release has a fix; with Faultline's, resigning clears the batches.
 
 topology:
   sites: [london]
@@ -45,7 +45,7 @@ schedule:
     - {at: 10s, for: 45s, fault: kill, process: broker3}
     - {at: 14s, for: 16s, fault: impair, from: host-of controller, to: [zk1, zk2, zk3], direction: both, delay: 1s}
     - {at: 27500ms, for: 0s, fault: delete-controller}
-    # The next one in turn: only the first is left to be elected.
+    # Kills the successor, so that only the first controller can be elected.
     - {at: 42s, for: 12s, fault: kill, process: controller}
 
 demonstrates: {law: L-ISR-FULL, within: 4}

@@ -1,13 +1,14 @@
 name: power-loss-stuck
 description: |-
-  power-loss-everywhere with a defect of every release in ZooKeeper mode: the first broker that is back becomes controller,
-  finds itself the leader of before, and leads on in the same leader epoch with a shortened log. What it appends in that epoch
-  differs from what the others hold in it, so epochs cannot tell them where to cut: their fetchers stop at a batch that
-  straddles their log's end, for good. Four brokers, one controller, a sound ensemble, and partitions that take no write.
+  power-loss-everywhere with a bug of every release in ZooKeeper mode. The first broker to return becomes controller,
+  finds that it was the leader, and keeps leading in the same leader epoch with a shortened log. Its new records
+  differ from those the others have for that epoch, so leader epochs cannot tell them where to truncate. Their
+  fetchers stop permanently at a batch that straddles their log end. The result is four brokers, one controller, a
+  healthy ensemble, and partitions that accept no writes.
 base: power-loss-everywhere
 cluster: {kafka: {defects: [unnoticed-restart]}}
 expect:
-  # Left at their defaults.
+  # Empty values remove what the base sets.
   at_end:
   throughout:
   sessions_expired:

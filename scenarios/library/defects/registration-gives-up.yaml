@@ -1,8 +1,9 @@
 name: registration-gives-up
 description: |-
-  Broker 1 loses its session, and while it registers anew the path from ZooKeeper fails for a moment. A server creates a
-  session and the broker's node in it, but the answers are lost; in the next session the broker finds a node that
-  another session owns, and gives up, as before 2.2.0 with every node that is not of the current session.
+  A broker gives up registering when its znode already exists. Broker 1 loses its session, and ZooKeeper's responses
+  are briefly lost while it re-registers. A server creates a session and the broker's znode, but the broker never
+  finds out. In its next session it finds the znode and gives up, as releases before 2.2.0 do for any znode owned by
+  another session.
 
 topology:
   sites: [london]
@@ -45,7 +46,7 @@ schedule:
   faults:
     - {at: 10s, for: 10s, fault: cut, between: [kafka1, [zk1, zk2, zk3]]}
     - {at: 20s, for: 30s, fault: impair, from: kafka1, to: [zk1, zk2, zk3], direction: both, delay: 300ms}
-    # Answers are lost, requests are not.
+    # Only responses are lost.
     - {at: 22400ms, for: 3s, fault: cut, from: [zk1, zk2, zk3], to: kafka1}
 
 demonstrates: {law: L-ALL-REGISTERED, within: 8}

@@ -1,8 +1,8 @@
 name: registration-null-pointer
 description: |-
-  Broker 1 loses its session, and while it registers anew the path from ZooKeeper fails for a moment. A session that it
-  never heard of owns its node, and ends just between the attempt to create the node and the look at it: a
-  NullPointerException, and no further attempt. 2.2.0 to 3.8.0.
+  Broker registration fails with a NullPointerException, in 2.2.0 to 3.8.0. Broker 1 loses its session, and
+  ZooKeeper's responses are briefly lost while it re-registers. An unknown session owns its znode, and expires between
+  the broker's attempt to create the znode and its read of it. The broker throws and never retries.
 
 topology:
   sites: [london]
@@ -45,7 +45,7 @@ schedule:
   faults:
     - {at: 10s, for: 10s, fault: cut, between: [kafka1, [zk1, zk2, zk3]]}
     - {at: 20s, for: 30s, fault: impair, from: kafka1, to: [zk1, zk2, zk3], direction: both, delay: 600ms}
-    # Answers are lost, requests are not.
+    # Only responses are lost.
     - {at: 24500ms, for: 3s, fault: cut, from: [zk1, zk2, zk3], to: kafka1}
 
 demonstrates: {law: L-ALL-REGISTERED, within: 16}

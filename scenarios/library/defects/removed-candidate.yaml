@@ -1,9 +1,9 @@
 name: removed-candidate
 description: |-
-  Three servers are brokers and controllers in one. The leader of the quorum stands still for so long that the others stand for election both at
-  once, and its vote decides between them. An operator takes the loser's vote away, say to move that controller, and restarts the server. It does not
-  start again, and neither does its broker: `quorum-state` has it stand for election, and it has no vote. In the repaired version it follows the
-  winner.
+  A candidate that was removed from the voters cannot restart. Three nodes are both broker and controller. The quorum
+  leader is paused until the other two stand for election at once, and its vote decides between them. An operator
+  removes the loser from the voters, for example to move it, and restarts it. Neither its controller nor its broker
+  starts, because `quorum-state` says it is a candidate but it is not a voter. With the fix, it follows the winner.
 
 topology:
   sites: [london]

@@ -1,8 +1,9 @@
 name: reorder-with-one-in-flight
 description: |-
-  Broker 1 is cut off with a request of each producer unanswered. The producers hear of the new leaders and send them
-  what comes next, over other connections; when the old request has timed out its records are sent again and land
-  behind. With the repaired rule a partition waits for the answer to its one request.
+  Records are reordered despite max.in.flight.requests.per.connection=1. Broker 1 is isolated while each producer has
+  a request in flight to it. The producers discover the new leaders and send them later records on other connections.
+  When the old request times out, its records are resent and land after those. With the fix, a partition waits for its
+  one in-flight request.
 
 topology:
   sites: [london]

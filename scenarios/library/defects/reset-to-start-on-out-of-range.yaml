@@ -1,9 +1,9 @@
 name: reset-to-start-on-out-of-range
 description: |-
-  The leader, alone in the ISR, dies, and its lagging follower is elected uncleanly. When the old leader returns, its
-  log is still the longer one, and its first fetch is out of range. Before it can ask how far the new leader has come,
-  that has overtaken it: it takes itself for hopelessly behind, and drops its whole log. With the repaired rule it drops
-  a log only if that ends before the leader's begins.
+  A follower deletes its whole log after an out-of-range fetch. The leader, alone in the ISR, dies, and its lagging
+  follower is elected uncleanly. When the old leader returns, its log is still longer, so its first fetch is out of
+  range. By the time it asks for the new leader's log end offset, that leader has overtaken it. It concludes that it
+  is too far behind and deletes its log. With the fix, it does so only if its log ends before the leader's starts.
 
 topology:
   sites: [london]
@@ -47,11 +47,11 @@ phases: {warm_up: 20s, faults: 36s, quiet_hold: 5s, random_timers: false}
 
 schedule:
   faults:
-    # The follower lags by fourteen seconds ...
+    # The follower lags by 14 s ...
     - {at: 2s, for: 16s, fault: cut, between: [kafka1, kafka2]}
-    # ... which it makes up for by 30 seconds, elected at 21 or 22.
+    # ... is elected at 21 or 22 s, and has made up the difference by 30 s.
     - {at: 16s, for: 8s, fault: kill, process: leader-of topic-0-0}
-    # The first fetch arrives before that, the next question after it.
+    # The first fetch arrives before that, and the next request after it.
     - {at: 23s, for: 12s, fault: impair, from: [kafka1, kafka2], to: host-of leader-of topic-0-0, delay: 1250ms}
 
 demonstrates: {law: R-NO-FULL-TRUNCATION, within: 4}

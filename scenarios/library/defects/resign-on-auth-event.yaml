@@ -1,8 +1,8 @@
 name: resign-on-auth-event
 description: |-
-  SASL fails late: the ZooKeeper client of the controller reports AuthFailed although its session is alive, and its
-  reinitialisation is scheduled. The controller resigns; since the handle is alive its session is kept, and with it
-  `/controller`, which names a broker that acts no more. Every release before 3.0.1 since 2.8.0. With the repaired rule
+  The controller resigns after a late SASL failure and is never replaced, in releases from 2.8.0 and before 3.0.1. Its
+  ZooKeeper client reports AuthFailed although the session is alive, and a reinitialisation is scheduled. The
+  controller resigns, but the live session is kept, so `/controller` still names an inactive broker. With the fix,
   nothing happens.
 
 topology:

@@ -1,9 +1,9 @@
 name: resign-then-see-own-node
 description: |-
-  The only broker loses its session twice in quick succession, over a slow link. The handlers of both new sessions run
-  in the last one: the first registers the broker and wins the election, the second resigns whatever there is, finds its
-  own id in `/controller`, and nobody acts. With the repaired rule only a broker that `/controller` does not name
-  resigns.
+  The controller resigns but `/controller` still names it. The only broker loses its session twice in quick
+  succession, over a slow link. The handlers for both new sessions run in the last one. The first registers the broker
+  and wins the election. The second resigns unconditionally and then finds its own id in `/controller`, so there is no
+  active controller. With the fix, a broker resigns only if `/controller` does not name it.
 
 topology:
   sites: [london]
@@ -41,7 +41,7 @@ schedule:
     # Every request takes two seconds.
     - {at: 5s, for: 38s, fault: impair, from: kafka1, to: zk1, direction: both, delay: 1s}
     - {at: 10s, for: 12s, fault: cut, between: [kafka1, zk1]}
-    # The second session exists; the registration in it is under way.
+    # The second session exists, and its registration is in flight.
     - {at: 31500ms, for: 12s, fault: cut, between: [kafka1, zk1]}
 
 demonstrates: {law: L-ONE-CONTROLLER, within: 2}

@@ -1,8 +1,8 @@
 name: resigned-controller-still-listens
 description: |-
-  The controller loses ZooKeeper while ISR changes queue at it; its session expires and another broker is elected. The
-  old controller resigns, but what was queued before is delivered in the new session and handled as if it were still
-  controller. With the repaired rule the queue goes with the session.
+  A resigned controller keeps handling events. It loses ZooKeeper while ISR changes are queued; its session expires
+  and another broker is elected. The old controller resigns, but the queued events are delivered in its new session
+  and handled as if it were still the controller. With the fix, the queue is discarded with the session.
 
 topology:
   sites: [london]
@@ -42,9 +42,9 @@ phases: {warm_up: 20s, faults: 60s, quiet_hold: 10s, random_timers: false}
 
 schedule:
   faults:
-    # Broker 2 leaves the ISRs of its leaders, who ask the controller for that.
+    # Broker 2 falls behind, and its leaders ask the controller to shrink the ISRs.
     - {at: 10s, for: 15s, fault: cut, between: [kafka2, [kafka1, kafka3, kafka4]]}
-    # Meanwhile the controller loses ZooKeeper for longer than its session lasts.
+    # Meanwhile the controller loses ZooKeeper for longer than its session timeout.
     - {at: 14s, for: 15s, fault: cut, between: [host-of controller, [zk1, zk2, zk3]]}
 
 demonstrates: {law: C-ZOMBIE-NO-EFFECT, within: 4}

@@ -1,8 +1,9 @@
 name: restart-forgets-translation
 description: |-
-  A job stores its position every 150 seconds. Just after it has done so the mirror is restarted, in good order, and keeps only the newest
-  of the points that were known. The position lies before it, and is not translated before the job has stored the next one. With the
-  repaired rule older points are kept, the fewer the older.
+  MirrorMaker cannot translate older offsets after a restart. A job commits its offset every 150 seconds. Just after
+  one commit, the mirror restarts cleanly and keeps only the newest offset sync. The committed offset is older than
+  that, so it is not translated until the job commits again. With the fix, older offset syncs are kept, more sparsely
+  as they age.
 
 topology:
   sites: [london, frankfurt]

@@ -1,7 +1,8 @@
 name: retained-database
 description: |-
-  A defect of releases before 3.4.12, switched on: the leader is cut off with writes under way, which its own disk alone has. When
-  it gives up it votes with what its tree holds, and hides them. With the repaired rule it takes in what it has logged.
+  A former ZooKeeper leader votes with a stale zxid, in releases before 3.4.12. The leader is isolated with writes in
+  flight that only its own disk has. When it steps down, it votes with the state of its in-memory tree, which hides
+  them. With the fix, it includes everything it has logged.
 
 topology:
   sites: [here]

@@ -1,8 +1,9 @@
 name: session-callback-blocks-session
 description: |-
-  The controller loses ZooKeeper while it has an ISR change to write, and its session expires. The handler that is to
-  create the new session waits for the controller's event thread, which waits for a session: the broker runs on and
-  never registers again. With the repaired rule the end of the session wakes who waits for a connection.
+  A deadlock keeps a broker from ever registering again. The controller loses ZooKeeper while it has an ISR change to
+  write, and its session expires. The handler that creates the new session waits for the controller's event thread,
+  which is waiting for a session. The broker keeps running, unregistered. With the fix, session expiry wakes threads
+  that wait for a connection.
 
 topology:
   sites: [london]
@@ -42,9 +43,9 @@ phases: {warm_up: 20s, faults: 60s, quiet_hold: 10s, random_timers: false}
 
 schedule:
   faults:
-    # Broker 2 leaves the ISRs of its leaders, who ask the controller for that.
+    # Broker 2 falls behind, and its leaders ask the controller to shrink the ISRs.
     - {at: 10s, for: 15s, fault: cut, between: [kafka2, [kafka1, kafka3, kafka4]]}
-    # Meanwhile the controller loses ZooKeeper for longer than its session lasts.
+    # Meanwhile the controller loses ZooKeeper for longer than its session timeout.
     - {at: 14s, for: 15s, fault: cut, between: [host-of controller, [zk1, zk2, zk3]]}
 
 demonstrates: {law: L-ALL-REGISTERED, within: 2}

@@ -1,9 +1,9 @@
 name: skip-truncation-same-leader
 description: |-
-  Broker 3 holds records of broker 1 that broker 2 lacks, and hears of no election any more. Broker 1 dies and broker 2
-  is elected; broker 1 returns, cuts those records, and is elected again as the preferred leader. The controller dies,
-  so that broker 3 is told of that last election only. It follows the same leader as before, asks nothing, and keeps its
-  records. With the repaired rule it truncates in every new epoch.
+  A follower skips truncation because its leader appears unchanged. Broker 3 has records from broker 1 that broker 2
+  lacks, and stops receiving leader changes. Broker 1 dies and broker 2 is elected; broker 1 returns, truncates those
+  records and is re-elected as preferred leader. The controller dies, so broker 3 only learns of that last election.
+  It sees the same leader as before and keeps its diverged records. With the fix, it truncates in every new epoch.
 
 topology:
   sites: [london]
@@ -52,13 +52,13 @@ schedule:
   faults:
     # Only broker 3 fetches what broker 1 appends now.
     - {at: 2s, for: 3s, fault: cut, between: [kafka1, kafka2]}
-    # It hears of nothing, but keeps its session ...
+    # Broker 3 misses the elections but keeps its session ...
     - {at: 4s, for: 37s, fault: cut, between: [kafka3, [kafka2, kafka4]]}
-    # ... and fetches only once it has heard.
+    # ... and only fetches again after it has learned of the last one.
     - {at: 4s, for: 42s, fault: cut, between: [kafka3, kafka1]}
     # Broker 2 is elected, broker 1 returns and is elected again before long.
     - {at: 4s, for: 10s, fault: kill, process: broker1}
-    # Its successor tells of the last election only.
+    # The next controller only sends the result of the last election.
     - {at: 31s, for: 9s, fault: kill, process: controller}
 
 demonstrates: {law: R-LOG-MATCH, within: 16}

@@ -1,8 +1,8 @@
 name: soft-failure-late-isr-write
 description: |-
-  The controller loses ZooKeeper while it has an ISR change to write; its session expires and another broker is elected.
-  When the old controller is back, it goes on with the write at hand in its new session, before it deals with the
-  expiry, and ZooKeeper takes it. With the repaired rule the write ends with its session.
+  A deposed controller completes an ISR write. It loses ZooKeeper while it has an ISR change to write; its session
+  expires and another broker is elected. When it reconnects, it finishes the write in its new session before handling
+  the expiry, and ZooKeeper accepts it. With the fix, the write is abandoned with its session.
 
 topology:
   sites: [london]
@@ -42,9 +42,9 @@ phases: {warm_up: 20s, faults: 60s, quiet_hold: 10s, random_timers: false}
 
 schedule:
   faults:
-    # Broker 2 leaves the ISRs of its leaders, who ask the controller for that.
+    # Broker 2 falls behind, and its leaders ask the controller to shrink the ISRs.
     - {at: 10s, for: 15s, fault: cut, between: [kafka2, [kafka1, kafka3, kafka4]]}
-    # Meanwhile the controller loses ZooKeeper for longer than its session lasts.
+    # Meanwhile the controller loses ZooKeeper for longer than its session timeout.
     - {at: 14s, for: 15s, fault: cut, between: [host-of controller, [zk1, zk2, zk3]]}
 
 demonstrates: {law: C-ZOMBIE-NO-EFFECT, within: 4}

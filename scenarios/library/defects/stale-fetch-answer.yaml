@@ -1,9 +1,9 @@
 name: stale-fetch-answer
 description: |-
-  An answer of broker 1 to a fetch of broker 2 is held up. Meanwhile broker 2 is elected, takes no write, and loses the
-  partition to broker 1 again. It still stands at the offset that it had asked for, so it takes the old records. They
-  spoil its leader epochs, and it cuts committed records off its log. With the repaired rule it drops an answer to a
-  fetch of another leader epoch.
+  A follower accepts a fetch response from an old leader epoch. Broker 1's response to a fetch from broker 2 is
+  delayed. Meanwhile broker 2 is elected, accepts no writes, and loses the partition to broker 1 again. It is still at
+  the offset it asked for, so it appends the old records. They corrupt its leader epoch cache, and it truncates
+  committed records. With the fix, it drops responses to fetches from another leader epoch.
 
 topology:
   sites: [london]

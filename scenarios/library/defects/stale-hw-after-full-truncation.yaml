@@ -1,8 +1,8 @@
 name: stale-hw-after-full-truncation
 description: |-
-  Broker 3 cannot reach the others for so long that retention deletes what it would have to fetch. It drops its log
-  and begins where its leader's begins, but keeps its old high watermark, which lies before that. With the repaired
-  rule the high watermark moves too.
+  A follower's high watermark ends up below its log start offset. Broker 3 is partitioned for so long that retention
+  deletes the records it needs. It deletes its log and restarts at the leader's log start offset, but keeps its old
+  high watermark. With the fix, the high watermark moves too.
 
 topology:
   sites: [london]

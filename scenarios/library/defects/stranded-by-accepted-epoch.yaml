@@ -1,9 +1,10 @@
 name: stranded-by-accepted-epoch
 description: |-
-  A rule of all ZooKeeper releases, switched on: zk2 is down and zk1's disk is full. Each time zk1 comes up, it and zk3 are a quorum;
-  zk3 writes the new epoch, zk1 fails to and dies. So zk3 has promised to follow no epoch below 3 or 4 when it stands still and the
-  other two, well again, agree on 2. It is turned away for as long as they keep their leader. With the repaired rule, ours, the leader
-  gives up when it hears of the newer epoch, and leads the next one with all three.
+  A ZooKeeper server is locked out by its own accepted epoch, in all releases. zk2 is down and zk1's disk is full.
+  Each time zk1 starts, it forms a quorum with zk3; zk3 stores the new epoch, and zk1 fails to and dies. zk3 has
+  accepted epoch 3 or 4 when it is paused and the other two, now healthy, agree on epoch 2. It cannot join for as long
+  as they keep their leader. With Faultline's fix, the leader steps down when it sees the newer epoch, and leads the
+  next one with all three servers.
 
 topology:
   sites: [here]
@@ -38,7 +39,7 @@ schedule:
   faults:
     - {at: 1s, for: 36s, fault: kill, process: zk2}
     - {at: 2s, for: 33s, fault: fill-disk, host: zk1}
-    # They were serving until then: without zk2 nobody does.
+    # Until now zk1 and zk3 were serving; after this, no quorum forms without zk2.
     - {at: 3s, for: 500ms, fault: kill, process: zk1}
     - {at: 34s, for: 13s, fault: pause, process: zk3}
 

@@ -1,8 +1,9 @@
 name: sync-interval-mismatch
 description: |-
-  The mirror stands still for a second, and nothing else goes wrong. But it notes no new point as long as the offsets on both sides keep their distance, while positions of groups
-  are translated to one behind the last point at most: whoever fails over begins near the start. With the repaired rule there is a new
-  point every `offset.lag.max` records.
+  MirrorMaker emits too few offset syncs for its translation to be useful. The only fault is a one-second pause of the
+  mirror. It emits no new offset sync while source and target offsets stay the same distance apart, yet group offsets
+  are translated to at most one past the last sync. A consumer that fails over therefore starts near the beginning.
+  With the fix, there is an offset sync every `offset.lag.max` records.
 
 topology:
   sites: [london, frankfurt]

@@ -1,8 +1,9 @@
 name: sync-thread-survives-shutdown
 description: |-
-  A defect of every 3.8 release, switched on: the disk of server 1 stands still while writes come that only the leader and server
-  1's queue have. The leader dies, and server 1 is elected. Its old queue is written when the disk moves again, behind the back of
-  its tree, and comes to light at its next start. With the repaired rule the queue ends with the role.
+  A ZooKeeper follower's sync thread outlives its role, in every 3.8 release. Server 1's disk stalls while it has
+  queued writes that only it and the leader have. The leader dies, and server 1 is elected. When the disk recovers,
+  the old queue is written to the log but not applied to the tree, and those writes surface at the next restart. With
+  the fix, the queue is discarded when the role ends.
 
 topology:
   sites: [here]

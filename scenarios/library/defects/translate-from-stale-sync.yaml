@@ -1,8 +1,8 @@
 name: translate-from-stale-sync
 description: |-
-  A mirror at the other end of the world is killed. It reads the known points again from the oldest on, which takes a while over that
-  distance, and translates positions by those that it has so far: checkpoints of the group go back to where it was long ago. With the
-  repaired rule it waits until it has read them all.
+  MirrorMaker checkpoints go backwards after a restart. A mirror far from its source is killed. It rereads the offset
+  syncs from the beginning, which is slow over that distance, and translates offsets with those it has read so far.
+  The group's checkpoints rewind to much older offsets. With the fix, it waits until it has read them all.
 
 topology:
   sites: [london, sydney]

@@ -1,8 +1,9 @@
 name: truncate-after-role-change
 description: |-
-  Broker 1 is cut off while it leads, and follows others when it is back. The answer that tells it where to cut its
-  log takes seven seconds; by then its leader is dead, and an unclean election has made it the leader again. The late
-  answer cuts the log that it leads. With the repaired rule an answer is for the fetcher that still has the partition.
+  A late response truncates a leader's log. Broker 1 is partitioned while it leads, and returns as a follower. The
+  response that tells it where to truncate takes seven seconds. By then its leader is dead and an unclean election has
+  made it the leader again, but it still truncates. With the fix, a response only applies if the fetcher still owns
+  the partition.
 
 topology:
   sites: [london]
@@ -39,8 +40,8 @@ workload:
     - host: app
       count: 2
       options: {acks: 1}
-  # A consumer would not notice this unclean election: its epoch is unknown to the new leader, whose older one ends beyond
-  # the position (`SubscriptionState.maybeCompleteValidation` compares offsets only).
+  # A consumer would not notice this unclean election: its epoch is unknown to the new leader, whose older epoch ends
+  # beyond the consumer's offset (`SubscriptionState.maybeCompleteValidation` compares offsets only).
   consumers: []
 
 phases: {warm_up: 20s, faults: 40s, quiet_hold: 5s, random_timers: false}
@@ -49,7 +50,7 @@ schedule:
   faults:
     - {at: 2s, for: 6s, fault: cut, between: [kafka1, [kafka2, kafka3, zk1]]}
     - {at: 8s, for: 30s, fault: impair, from: kafka2, to: kafka1, delay: 7s}
-    # The answer is on its way; the session ends before it comes.
+    # The response is in flight, and the session expires before it arrives.
     - {at: 17s, for: 18s, fault: kill, process: broker2}
 
 demonstrates: {law: R-LEADER-APPEND-ONLY, within: 8}

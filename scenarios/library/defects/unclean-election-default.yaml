@@ -1,8 +1,8 @@
 name: unclean-election-default
 description: |-
-  Broker 2 dies; broker 1 goes on alone, and when it has died too broker 2 comes back. Although unclean elections are
-  off the controller makes it the leader, without what broker 1 acknowledged. With the repaired rule the partitions
-  stay offline until broker 1 is there.
+  The controller elects an out-of-sync replica although unclean elections are disabled. Broker 2 dies, broker 1
+  continues alone and then dies too, and broker 2 returns. It becomes leader without the records that broker 1
+  acknowledged. With the fix, the partitions stay offline until broker 1 is back.
 
 topology:
   sites: [london]

@@ -1,7 +1,8 @@
 name: unfence-needs-log-end
 description: |-
-  A broker is restarted in a cluster where nothing happens. Twice a second the controller writes a record, by which brokers hear that the one
-  before it is committed: the broker is always one behind, and stays fenced. In the repaired version it suffices to know its own registration.
+  A restarted broker stays fenced in an idle cluster. The controller writes a record twice a second, and brokers only
+  learn from it that the previous one is committed, so the broker is always one record behind. With the fix, it only
+  needs to catch up to its own registration.
 
 topology:
   sites: [london]
@@ -17,7 +18,7 @@ topology:
 cluster:
   kafka:
     mode: kraft
-    # From 4.1 on brokers hear at once of what is committed.
+    # From 4.1, brokers learn of commits immediately.
     version: 3.9.1
     defects: [unfence-needs-log-end]
     controllers: {101: controller1, 102: controller2, 103: controller3}

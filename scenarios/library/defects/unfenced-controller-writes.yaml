@@ -1,9 +1,9 @@
 name: unfenced-controller-writes
 description: |-
-  The link from the controller to ZooKeeper is slow, so that ISR changes queue at the controller when broker 2 stands
-  still. An operator deletes `/controller` to get a better one. Another broker is elected, but the old controller works
-  its queue off before it learns of that, and without a check of the controller epoch ZooKeeper takes its writes. With
-  the repaired rule they fail.
+  ZooKeeper accepts writes from a deposed controller. The controller's link to ZooKeeper is slow, so ISR changes queue
+  up when broker 2 is paused. An operator deletes `/controller` to move the controller. Another broker is elected, but
+  the old one drains its queue before it finds out, and nothing checks the controller epoch of its writes. With the
+  fix, they fail.
 
 topology:
   sites: [london]
@@ -45,7 +45,7 @@ schedule:
   faults:
     # Every request of the controller to ZooKeeper takes two seconds.
     - {at: 10s, for: 25s, fault: impair, from: host-of controller, to: [zk1, zk2, zk3], direction: both, delay: 1s}
-    # Its leaders take broker 2 out of their ISRs at about the same time: requests queue at the controller.
+    # The leaders drop broker 2 from their ISRs at about the same time, so requests queue at the controller.
     - {at: 12s, for: 10s, fault: pause, process: broker2}
     - {at: 20s, for: 0s, fault: delete-controller}
 

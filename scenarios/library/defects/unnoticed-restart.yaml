@@ -1,15 +1,15 @@
 name: unnoticed-restart
 description: |-
-  A defect of every release in ZooKeeper mode, switched on: the host of broker 3 loses power for half a second, and while its
-  session lasts the controller stands still until its own session has expired too. The broker registers anew before a
-  controller is elected; the new controller finds it alive and in the ISRs that its earlier life had earned, lets it lead with
-  its shortened log, and acknowledged records are gone. With the repaired rule the new controller removes it first.
+  A new controller misses a broker's restart and acknowledged records are lost, in every release in ZooKeeper mode.
+  Broker 3's host loses power for half a second. Before its session expires, the controller is paused until its own
+  session expires too. The broker re-registers before a new controller is elected, which finds it alive and still in
+  the ISRs, and lets it lead with its shortened log. With the fix, the new controller first removes it from the ISRs.
 base: stretch-cluster
 cluster:
   kafka:
     defects: [unnoticed-restart]
     options:
-      # Left at their defaults.
+      # Empty values remove what the base sets.
       offsets.topic.replication.factor:
       log.dirs:
       num.recovery.threads.per.data.dir:
@@ -19,7 +19,7 @@ schedule:
     - {at: 20s, for: 500ms, fault: host-crash, host: host-of broker3}
     - {at: 30s, for: 60s, fault: pause, process: controller}
 expect:
-  # Left at their defaults.
+  # Empty values remove what the base sets.
   at_end:
   permitted_losses: 0
 phases: {random_timers: false}

@@ -1,10 +1,10 @@
 name: unordered-coordinator-load
 description: |-
-  A defect switched on: coordinators load and unload a partition of __consumer_offsets without regard to the leader epoch.
-  Broker 1 is killed, and broker 2 begins to read the offsets partitions that it leads now; its disk is slow. Before it is done,
-  broker 1 is back and leads again: nothing stops the load, and broker 2 keeps what it read. When broker 1 is killed once more,
-  that is what the groups are told, half a minute of acknowledged commits is missing. With the repaired rule the late load is
-  dropped, and the next one reads the log as it is.
+  A group coordinator serves stale offsets because it loads and unloads __consumer_offsets partitions regardless of
+  leader epoch. Broker 1 is killed, and broker 2 starts loading the partitions it now leads from a slow disk. Before
+  it finishes, broker 1 is back and leads again, but the load continues and broker 2 keeps the result. When broker 1
+  is killed again, the groups get those offsets, and half a minute of acknowledged commits is missing. With the fix,
+  the late load is discarded and the next one reads the current log.
 
 topology:
   sites: [here]
@@ -32,7 +32,7 @@ cluster:
       zookeeper.session.timeout.ms: 6000
       default.replication.factor: 2
       min.insync.replicas: 1
-      # One for each broker, and a leader is moved back soon.
+      # One partition per broker, and leadership moves back quickly.
       offsets.topic.num.partitions: 2
       offsets.topic.replication.factor: 2
       leader.imbalance.check.interval.seconds: 2

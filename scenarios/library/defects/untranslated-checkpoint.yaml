@@ -1,7 +1,8 @@
 name: untranslated-checkpoint
 description: |-
-  A mirror that copies only what is new begins beside a group that has read for a while. Where nothing new has come yet no point is known, and
-  the group's position goes to the target as it is: behind the end of an empty copy. With the repaired rule such positions wait.
+  MirrorMaker checkpoints an untranslated offset. A mirror that copies only new records starts after a group has been
+  reading for a while. Partitions without new records have no offset sync, so the group's source offset goes to the
+  target unchanged, past the end of an empty remote partition. With the fix, such offsets wait for an offset sync.
 
 topology:
   sites: [london, frankfurt]

@@ -1,9 +1,10 @@
 name: validation-by-end-alone
 description: |-
-  Two unclean elections in a row. The leader goes on alone and dies; its follower, far behind, is elected and gets a few records, which
-  somebody reads; then it dies, and the first one is elected with its longer log of the older epoch. The consumer asks it for the end of
-  the epoch that it read last, is told that of the older one, and takes its position for valid, though other records stand
-  before it. No release has a fix; with our rule it goes back to where the two histories part.
+  A consumer misses a divergence after two unclean elections in a row. The leader continues alone and dies. Its
+  follower, far behind, is elected and accepts a few records, which a consumer reads. Then it dies, and the first
+  broker is elected with its longer log from the older epoch. The consumer asks for the end of its last epoch, gets
+  the end of the older one, and considers its offset valid although different records precede it. No release has a
+  fix; with Faultline's, it rewinds to the point of divergence.
 
 topology:
   sites: [london]
@@ -39,7 +40,7 @@ workload:
   producers:
     - host: app
       count: 2
-      # A broker that misses records of an idempotent producer takes no more of it.
+      # A broker that is missing records of an idempotent producer would reject the rest.
       options: {enable.idempotence: false, metadata.max.age.ms: 2000}
   consumers:
     - host: app
@@ -49,7 +50,7 @@ phases: {warm_up: 20s, faults: 58s, quiet_hold: 5s, random_timers: false}
 
 schedule:
   faults:
-    # Broker 1 goes on alone, broker 2 is back and cannot follow. It leads from second 26 or 27 to 32.
+    # Broker 1 continues alone; broker 2 returns but cannot fetch. It leads from 26 or 27 s until 32 s.
     - {at: 2s, for: 12s, fault: kill, process: broker2}
     - {at: 10s, for: 22s, fault: cut, between: [kafka1, kafka2]}
     - {at: 20s, for: 20s, fault: kill, process: broker1}

@@ -1,7 +1,8 @@
 name: vouched-before-flush
 description: |-
-  The power fails for all controllers at once. What they had committed was in their page caches only: they elect a leader that has never
-  heard of the cluster. In the repaired version each voter flushes what it reads before it asks for more.
+  KRaft voters acknowledge records before flushing them. All controllers lose power at once, and the committed
+  metadata was only in their page caches, so they elect a leader that knows nothing of the cluster. With the fix, each
+  voter flushes what it has fetched before it fetches more.
 
 topology:
   sites: [london]

@@ -1,8 +1,9 @@
 name: wait-for-own-ephemeral
 description: |-
-  Broker 1 loses its session and registers again over a slow link; a firewall resets the connection while the answer is
-  under way. The registration is repeated in the same session, finds a node with the broker's own data, and waits for
-  the end of the session that owns it: its own. With the repaired rule the owner is compared.
+  A broker waits for its own session to expire. Broker 1 loses its session and re-registers over a slow link, and a
+  firewall resets the connection while the response is in flight. The retry, in the same session, finds a znode with
+  the broker's own data and waits for the owning session to end. With the fix, the broker checks whether it is the
+  owner.
 
 topology:
   sites: [london]

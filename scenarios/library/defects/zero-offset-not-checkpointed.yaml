@@ -1,8 +1,8 @@
 name: zero-offset-not-checkpointed
 description: |-
-  A job stores its position every 100 seconds. Where nothing had come by then it is to begin with the first record, and gets no position at
-  the target. The site is lost, the job fails over, and begins at the end of these copies. With the repaired rule it begins with their first
-  record.
+  MirrorMaker does not checkpoint offset 0. A job commits its offsets every 100 seconds. For partitions that were
+  still empty it commits offset 0, so it gets no offset at the target. The site is lost, and the job fails over and
+  starts at the end of those remote partitions. With the fix, it starts at their first record.
 
 topology:
   sites: [london, frankfurt]

@@ -1,9 +1,9 @@
 name: zombie-adopts-new-epoch
 description: |-
-  The link from the controller to ZooKeeper is slow, so that ISR changes queue at the controller when broker 2 stands
-  still. An operator deletes `/controller` and another broker is elected. The listener of the old controller on
-  `/controller_epoch` runs first, and the old controller goes on in the epoch of the new one. With the repaired rule its
-  next write fails and it resigns.
+  A deposed controller adopts its successor's epoch. The controller's link to ZooKeeper is slow, so ISR changes queue
+  up when broker 2 is paused. An operator deletes `/controller`, and another broker is elected. The old controller's
+  listener on `/controller_epoch` runs first, so it continues in the new epoch. With the fix, its next write fails and
+  it resigns.
 
 topology:
   sites: [london]
@@ -45,7 +45,7 @@ schedule:
   faults:
     # Every request of the controller to ZooKeeper takes two seconds.
     - {at: 10s, for: 25s, fault: impair, from: host-of controller, to: [zk1, zk2, zk3], direction: both, delay: 1s}
-    # Its leaders take broker 2 out of their ISRs at about the same time: requests queue at the controller.
+    # The leaders drop broker 2 from their ISRs at about the same time, so requests queue at the controller.
     - {at: 12s, for: 10s, fault: pause, process: broker2}
     - {at: 20s, for: 0s, fault: delete-controller}
 

@@ -199,7 +199,7 @@ pub(super) fn values(fields: &[Field], scenario: &Scenario) -> impl Iterator<Ite
     fields.iter().filter_map(|field| Some((field.keys[0].to_owned(), (field.get)(scenario).ok()?)))
 }
 
-/// Parses a length of time with its unit.
+/// Parses a duration with its unit.
 pub(super) fn span(text: &str) -> Result<Span, Refusal> {
     parse_span(text).ok_or_else(|| Refusal::expected(units::expected_span(text)))
 }

@@ -78,7 +78,7 @@ pub(super) fn of_world(scenario: &Scenario) -> Vec<(String, String)> {
     values
 }
 
-/// Returns the derived entries of the cluster that `scenario` is seen from.
+/// Returns the derived entries of the current cluster.
 pub(super) fn of_cluster(scenario: &Scenario) -> Vec<(String, String)> {
     let (topology, kafka, workload) = (&scenario.topology, &scenario.cluster.kafka, &scenario.workload);
     let zookeeper = &scenario.cluster.zookeeper;

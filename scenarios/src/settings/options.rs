@@ -133,7 +133,7 @@ fn set_in_producers(scenario: &mut Scenario, name: &str, value: &str) -> Result<
     Ok(())
 }
 
-/// Sets the option `key` in the cluster that `scenario` is seen from.
+/// Sets the option `key` in the current cluster.
 pub(super) fn set(scenario: &mut Scenario, key: &str, value: &str) -> Result<(), Refusal> {
     // Real names come first: `broker.rack` and `zookeeper.session.timeout.ms` only look prefixed.
     let owners: Vec<Owner> = Owner::ALL.into_iter().filter(|owner| owner.names().contains(&key)).collect();
@@ -175,7 +175,7 @@ fn refusal(error: OptionError) -> Refusal {
     }
 }
 
-/// Returns the options that have an effect on the cluster that `scenario` is seen from.
+/// Returns the options that have an effect on the current cluster.
 pub(super) fn values(scenario: &Scenario) -> Vec<(String, String)> {
     let all: Vec<&str> = Owner::ALL.into_iter().flat_map(Owner::names).collect();
     let mut values = Vec::new();

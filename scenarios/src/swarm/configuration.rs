@@ -1,7 +1,7 @@
-//! Cluster, settings and clients of a world.
+//! Generates the cluster, settings and clients of a world.
 //!
-//! What is drawn is what the laws can judge: `acks=all` always, so that nothing is lost that may be lost. A tenth of the worlds has unclean
-//! elections, of which the laws permit what Kafka does.
+//! Producers always use `acks=all`, so that the invariants can treat any loss as a violation. One world in ten enables
+//! unclean elections, for which the invariants allow Kafka's losses.
 
 use models::id::{BrokerId, Group, HostId, Sid};
 use models::kafka::config::{Acks, BrokerConfig, ConsumerConfig, OffsetReset, ProducerConfig, Text};
@@ -19,31 +19,31 @@ use crate::monitoring::Monitoring;
 use crate::scenario::{Restart, Scenario};
 use crate::workload::{ClientGroup, SessionConfig};
 
-/// The streams of a world that decide on the cluster, its settings, and the clients.
+/// RNG streams of a world: for the cluster, its settings, and the clients.
 const CLUSTER: u64 = 1;
 const SETTINGS: u64 = 2;
 const CLIENTS: u64 = 3;
 const SESSIONS: u64 = 4;
 const SUPERVISOR: u64 = 5;
-/// Apart from the other settings, so that those of a world do not depend on it.
+/// A separate stream, so that this choice does not affect a world's other settings.
 const UNCLEAN: u64 = 7;
 
-/// Protocols among brokers whose rules differ and that bring no defect along.
+/// Inter-broker protocol versions that differ in behaviour and imply no known bug.
 const PROTOCOLS: [&str; 6] = ["2.1", "2.4", "2.6", "2.7-IV1", "2.8", "3.2"];
-/// A consumer group needs so many partitions to keep its offsets in; Kafka's 50 would only cost time.
+/// Partitions of `__consumer_offsets`. Kafka's default of 50 would only slow runs down.
 const OFFSETS_PARTITIONS: u32 = 3;
-/// An election of a controller and of leaders, and the ISR changes that follow.
+/// Time for a controller election, leader elections and the ISR changes that follow.
 const AFTERMATH: Span = Span::from_secs(2);
-/// From the first leader of the ensemble to a controller and to all brokers serving.
+/// Time from the ensemble's first leader until there is a controller and all brokers serve.
 const FIRST_CONTROLLER: Span = Span::from_secs(10);
-/// Between two writes of an application that has a ZooKeeper session.
+/// Interval between the writes of a ZooKeeper client application.
 const SESSION_PAUSE: (Span, Span) = (Span::from_ms(50), Span::from_secs(2));
 
-/// Gives `scenario` the configuration of a world.
+/// Applies the generated configuration of `world` to `scenario`.
 pub(super) fn draw(scenario: &mut Scenario, world: u64) {
     let stream = |entity| Random::new(world, Purpose::World, entity);
     let mut random = stream(CLUSTER);
-    // What races with itself does so most often where there is nobody else: a broker that is the only one wins every election.
+    // Include tiny clusters: a lone broker wins every election, so it races with itself most often.
     let sizes = [1, 2, 3, 4, 5, 6][random.weighted(&[8, 12, 28, 32, 12, 8])];
     let brokers = if scenario.cluster.has_kafka() { sizes } else { 0 };
     let servers = [3, 4, 5][random.weighted(&[45, 25, 30])];
@@ -82,13 +82,13 @@ pub(super) fn draw(scenario: &mut Scenario, world: u64) {
         Gauge::ControllersSeenFrom(_) => false,
         _ => true,
     };
-    // What may be lost follows from the settings, which are drawn.
+    // Allowed losses follow from the generated settings.
     scenario.expect.permitted_losses = None;
     scenario.expect.steady_state.retain_mut(fits);
     scenario.expect.at_end.retain_mut(fits);
     if scenario.cluster.kafka.quorum.is_some() {
-        // Voters can lose their disks, and operators can take votes away: the laws of recovery ask for the same, and know when nobody can lead
-        // any more.
+        // Voters can lose their disks or be removed. The recovery invariants check the same conditions, and know when
+        // no leader is possible.
         scenario.expect.at_end.clear();
     }
 }
@@ -108,7 +108,7 @@ fn zookeeper_settings(scenario: &mut Scenario, random: &mut Random) {
     let config = &mut scenario.cluster.zookeeper.config;
     config.tick_time = *random.pick(&[2_000, 2_000, 1_000, 3_000]);
     (config.init_limit, config.sync_limit) = *random.pick(&[(10, 5), (10, 5), (5, 2), (20, 10)]);
-    // With a short history a server that was away gets the whole tree.
+    // With a short commit log, a returning server gets a full snapshot.
     config.commit_log_count = *random.pick(&[500, 500, 20]);
     config.snap_count = *random.pick(&[100_000, 100_000, 200]);
 }
@@ -118,7 +118,7 @@ fn broker_settings(scenario: &Scenario, brokers: u32, random: &mut Random) -> Br
     let mut config = kafka.brokers.first().map(|broker| broker.config.clone()).unwrap_or_default();
     let most = u64::from(brokers.min(5));
     let replicas = random.within(most.min(2), most) as u32;
-    // A majority or more is what people set; fewer is what the gates of the laws are for.
+    // Operators usually require at least a majority; lower values exercise the invariants' preconditions.
     let min_isr = match random.weighted(&[30, 45, 25]) {
         0 => random.within(1, replicas.into()) as u32,
         1 => (replicas / 2 + 1).min(replicas),
@@ -129,7 +129,7 @@ fn broker_settings(scenario: &Scenario, brokers: u32, random: &mut Random) -> Br
     config.offsets_topic_replication_factor = replicas;
     config.offsets_topic_num_partitions = OFFSETS_PARTITIONS;
     config.num_partitions = scenario.workload.partitions.into();
-    // The default of today, that of before 2.5, and others: the shorter a session, the more faults outlast it.
+    // The current default, the default before 2.5, and others. More faults outlast a shorter session.
     let session = *random.pick(&[18_000, 18_000, 6_000, 6_000, 6_000, 9_000, 30_000]);
     config.zookeeper_session_timeout_ms = session;
     config.zookeeper_connection_timeout_ms = Some(session);
@@ -138,7 +138,7 @@ fn broker_settings(scenario: &Scenario, brokers: u32, random: &mut Random) -> Br
     config.replica_high_watermark_checkpoint_interval_ms = *random.pick(&[5_000, 5_000, 1_000, 20_000]);
     config.log_flush_interval_messages = *random.pick(&[u64::from(u32::MAX), 1, 50]);
     config.auto_leader_rebalance_enable = random.chance(3, 4);
-    // Leadership moves without a crash when it is soon given back to who is preferred.
+    // Frequent preferred leader elections move leadership without a crash.
     config.leader_imbalance_check_interval_seconds = *random.pick(&[300, 30, 10, 5, 2]);
     config.controlled_shutdown_enable = random.chance(4, 5);
     config.zookeeper_client_cnxn_socket = *random.pick(&[ClientCnxnSocket::Nio, ClientCnxnSocket::Netty]);
@@ -146,7 +146,7 @@ fn broker_settings(scenario: &Scenario, brokers: u32, random: &mut Random) -> Br
     config
 }
 
-/// The rules among brokers: of today, or of a time that all defects switched on leave possible.
+/// Picks an inter-broker protocol version: the default, or an older one in which all enabled bugs can exist.
 fn protocol(scenario: &Scenario, random: &mut Random) -> Option<ProtocolVersion> {
     let newest = ProtocolVersion::newest_with(scenario.cluster.kafka.defects);
     let known = PROTOCOLS.iter().filter_map(|text| ProtocolVersion::parse(text).ok());
@@ -171,7 +171,7 @@ fn clients(scenario: &mut Scenario, layout: &Layout, random: &mut Random) {
     workload.admin = layout.clients[0];
     workload.auto_create_topics = false;
     workload.stands_by = false;
-    // Lag monitors ask for ends all the time.
+    // Lag monitors poll log end offsets constantly.
     let ends = *random.pick(&[None, None, Some(2_000), Some(500)]);
     workload.end_offsets_every = ends.map(Span::from_ms);
     let like = workload.producers.first().map(|group| group.config.clone()).unwrap_or_default();
@@ -182,7 +182,7 @@ fn clients(scenario: &mut Scenario, layout: &Layout, random: &mut Random) {
         .collect();
     let like = workload.consumers.first().map(|group| group.config.clone()).unwrap_or_default();
     let earliest = ConsumerConfig { auto_offset_reset: OffsetReset::Earliest, ..like };
-    // Somebody has to read everything, whatever becomes of a group.
+    // One standalone consumer reads everything, whatever happens to the group.
     let alone = ClientGroup { host: host(random), count: 1, group: None, config: earliest.clone() };
     workload.consumers = vec![alone];
     if random.chance(1, 2) {
@@ -213,7 +213,7 @@ fn producer(like: &ProducerConfig, random: &mut Random) -> ProducerConfig {
     }
 }
 
-/// A member of a group: an impatient one shows more.
+/// Generates a group member's configuration. Short timeouts expose more behaviour.
 fn member(like: ConsumerConfig, random: &mut Random) -> ConsumerConfig {
     ConsumerConfig {
         session_timeout_ms: *random.pick(&[45_000, 10_000, 6_000]),
@@ -224,9 +224,8 @@ fn member(like: ConsumerConfig, random: &mut Random) -> ConsumerConfig {
     }
 }
 
-/// ZooKeeper's own clients stay as many as they are, each somewhere, with the whole ensemble to choose from. Where there are
-/// none, an ensemble is sometimes shared with other applications: brokers alone write so little that few writes are under way
-/// when something happens.
+/// Spreads the existing ZooKeeper clients over the client hosts, each connecting to the whole ensemble. If there are
+/// none, sometimes adds some, because brokers alone write so little that few writes are in flight during a fault.
 fn sessions(scenario: &mut Scenario, layout: &Layout, random: &mut Random) {
     let sids: Vec<Sid> = scenario.cluster.zookeeper.servers.iter().map(|server| server.sid).collect();
     if sids.is_empty() {
@@ -246,8 +245,9 @@ fn sessions(scenario: &mut Scenario, layout: &Layout, random: &mut Random) {
     }
 }
 
-/// How long a world takes to start, at least as long as the scenario says. Servers that start while others elect may join neither
-/// the elected leader, which has too few followers then, nor elect another: until that leader gives up after `initLimit`.
+/// Returns the warm-up of a world, at least as long as the scenario's. Servers that start during an election may
+/// neither join the elected leader nor elect another, until that leader gives up after `initLimit` for lack of
+/// followers.
 fn warm_up(scenario: &Scenario) -> Span {
     let config = &scenario.cluster.zookeeper.config;
     let init_limit = match scenario.cluster.kafka.quorum {
@@ -257,8 +257,8 @@ fn warm_up(scenario: &Scenario) -> Span {
     scenario.phases.warm_up.max(scenario.start_up.1 + init_limit + FIRST_CONTROLLER)
 }
 
-/// How long a world has to stay as it should be, at most as long as the scenario says: until the last session has ended that nobody
-/// keeps alive although no fault is left, which is found out at a tick, and what follows from that is over.
+/// Returns how long a world must stay healthy, at most the scenario's `quiet_hold`. This is long enough for the last
+/// abandoned session to expire (detected at the next tick) and for the consequences to settle.
 fn hold(scenario: &Scenario) -> Span {
     let others = scenario.workload.sessions.iter().map(|group| group.config.session_timeout);
     let longest = others.chain(scenario.cluster.kafka.session_timeout()).max().unwrap_or(Span::ZERO);
@@ -266,7 +266,7 @@ fn hold(scenario: &Scenario) -> Span {
     scenario.phases.quiet_hold.min(longest + tick + AFTERMATH)
 }
 
-/// How soon a process that has ended runs again: within a moment, or after all that waits for it has given up.
+/// Picks the restart delay and start-up time: from nearly instant to longer than the peers' timeouts.
 fn supervisor(scenario: &mut Scenario, random: &mut Random) {
     if let Restart::After(usual) = scenario.supervisor {
         scenario.supervisor = Restart::After(*random.pick(&[usual, usual, Span::from_ms(100), Span::from_secs(1)]));

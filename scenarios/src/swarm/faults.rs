@@ -1,4 +1,4 @@
-//! Which faults a world knows, how many, how long, how severe.
+//! Generates the chaos profile of a world: fault kinds, counts, durations and severities.
 
 use models::random::{Purpose, Random};
 use models::time::Span;
@@ -8,13 +8,13 @@ use crate::chaos::{ChaosKind, ChaosProfile, Group, Weights};
 use crate::scenario::Scenario;
 use crate::units::Share;
 
-/// The stream of a world that decides on its faults.
+/// RNG stream for a world's chaos profile.
 const STREAM: u64 = 0;
 
-/// So many at most in worlds that have nothing else.
+/// Maximum number of compound faults in a world that has no other kinds.
 const MOST_STORIES: u32 = 3;
 
-/// All kinds that a profile knows and that can be in that scenario.
+/// Returns all kinds in the profile that the scenario supports.
 pub(super) fn every_kind(profile: Profile, scenario: &Scenario) -> Weights {
     let all = match profile {
         Profile::Wan => Group::Wan.kinds(),
@@ -28,13 +28,13 @@ pub(super) fn every_kind(profile: Profile, scenario: &Scenario) -> Weights {
     all.into_iter().filter(|(kind, _)| kind.is_possible(scenario)).collect()
 }
 
-/// The kinds of several groups, one after the other.
+/// Concatenates the kinds of several groups.
 fn of<const N: usize>(groups: [Group; N]) -> Vec<(ChaosKind, u32)> {
     groups.into_iter().flat_map(Group::kinds).collect()
 }
 
-/// The kinds that a world of a profile may have, with their weights. Two given kinds out of sixty hardly ever meet: half of
-/// the worlds that may have any kind keep to a group of kinds that have to do with each other.
+/// Picks the candidate kinds of a world, with their weights. Two given kinds out of sixty rarely coincide, so most
+/// worlds of the `everything` profile are limited to related kinds.
 fn kinds(profile: Profile, random: &mut Random) -> Vec<(ChaosKind, u32)> {
     let mut kinds = match profile {
         Profile::Wan => Group::Wan.kinds(),
@@ -54,7 +54,7 @@ fn kinds(profile: Profile, random: &mut Random) -> Vec<(ChaosKind, u32)> {
     kinds
 }
 
-/// The chaos profile of a world.
+/// Generates the chaos profile of a world.
 pub(super) fn draw(profile: Profile, scenario: &Scenario, world: u64) -> ChaosProfile {
     let mut random = Random::new(world, Purpose::World, STREAM);
     let random = &mut random;
@@ -64,12 +64,12 @@ pub(super) fn draw(profile: Profile, scenario: &Scenario, world: u64) -> ChaosPr
     }
     kinds.retain(|(kind, _)| kind.is_possible(scenario));
     if kinds.is_empty() {
-        // One site has no WAN to be disturbed: what remains of a network is the way to a host.
+        // A single site has no WAN, so fall back to host-level network faults.
         kinds = vec![(ChaosKind::Isolate, 1), (ChaosKind::PairCut, 1)];
     }
     let always = *random.pick(&kinds);
-    // Half of the kinds are off, or more: what they would hide can be seen. What takes the same kind of fault twice or three
-    // times is found where few others are on.
+    // Disable at least half of the kinds, so that they cannot mask others. Bugs that need the same kind two or three
+    // times show up when few other kinds are enabled.
     let one_of = *random.pick(&[2, 5, 12]);
     let mut on: Weights = kinds.into_iter().filter(|_| random.chance(1, one_of)).collect();
     if on.is_empty() {
@@ -77,7 +77,7 @@ pub(super) fn draw(profile: Profile, scenario: &Scenario, world: u64) -> ChaosPr
     }
     let short = profile == Profile::Flap;
     let most = random.log_uniform(if short { 4 } else { 3 }, if short { 30 } else { 24 }) as u32;
-    // A story is some faults by itself, and is understood best alone.
+    // A compound fault already has several parts, and is easiest to understand on its own.
     let told = on.iter().all(|(kind, _)| kind.groups().iter().any(|(group, _)| *group == Group::Stories));
     ChaosProfile {
         faults: (1, if told { most.min(MOST_STORIES) } else { most }),
@@ -91,18 +91,19 @@ pub(super) fn draw(profile: Profile, scenario: &Scenario, world: u64) -> ChaosPr
     }
 }
 
-/// In two worlds of three faults come close together, from within seconds to within the phase.
+/// In two worlds out of three, confines faults to a window of 1 to 60 s.
 fn stretch(phase: Span, random: &mut Random) -> Option<(Span, Span)> {
     let close = random.chance(2, 3);
     close.then(|| (Span::from_secs(1).min(phase), Span::from_secs(60).min(phase)))
 }
 
-/// In two worlds of three the faults of a schedule hit the same few processes.
+/// In two worlds out of three, confines a schedule's faults to a few processes.
 fn victims(random: &mut Random) -> Option<(u32, u32)> {
     [None, Some((1, 2)), Some((1, 4))][random.weighted(&[1, 1, 1])]
 }
 
-/// How long faults last. What breaks clusters is often an outage about as long as a timeout, so worlds differ by decades.
+/// Picks the range of fault durations. Outages about as long as a timeout often break clusters, so worlds differ by
+/// orders of magnitude.
 fn lengths(short: bool, phase: Span, random: &mut Random) -> (Span, Span) {
     let (low, high) = match if short { 0 } else { random.weighted(&[20, 25, 25, 30]) } {
         0 => (Span::from_ms(50), Span::from_secs(8)),
@@ -114,14 +115,14 @@ fn lengths(short: bool, phase: Span, random: &mut Random) -> (Span, Span) {
     (low.min(high), high)
 }
 
-/// A part of a range on a logarithmic scale, in whole milliseconds.
+/// Picks a log-uniform subrange, in whole milliseconds.
 fn spread((low, high): (Span, Span), random: &mut Random) -> (Span, Span) {
     let mut draw = || Span::from_ms(random.log_uniform(low.as_ms().max(1), high.as_ms().max(1)));
     let (a, b) = (draw(), draw());
     (a.min(b), a.max(b))
 }
 
-/// Shares of lost packets, in whole percent.
+/// Picks a range of packet loss rates, in whole percent.
 fn loss(random: &mut Random) -> (Share, Share) {
     let mut draw = || Share::from_ppm(random.log_uniform(1, 60) as u32 * 10_000);
     let (a, b) = (draw(), draw());

@@ -1,4 +1,4 @@
-//! Sites and hosts of a world, and who stands where.
+//! Generates the sites and hosts of a world, and places servers on them.
 
 use models::id::HostId;
 use models::random::Random;
@@ -11,28 +11,28 @@ use crate::topology::{Host, Link, SiteId, Topology};
 /// Names for sites that the base does not have.
 const SPARE_SITES: [&str; 4] = ["paris", "madrid", "dublin", "vienna"];
 
-/// Where the hosts of a world are.
+/// Host placement of a world.
 pub(super) struct Layout {
-    /// One a broker, in the order of their ids.
+    /// One host per broker, in id order.
     pub(super) brokers: Vec<HostId>,
-    /// One a ZooKeeper server or controller.
+    /// One host per ZooKeeper server or controller.
     pub(super) servers: Vec<HostId>,
-    /// One a site: where clients run.
+    /// One client host per site.
     pub(super) clients: Vec<HostId>,
 }
 
-/// How the members of a group are spread over sites.
+/// Distribution of a group of servers over sites.
 #[derive(Clone, Copy)]
 enum Shape {
-    /// As evenly as it goes: 2+2, 2+1, 2+2+1.
+    /// As even as possible: 2+2, 2+1, 2+2+1.
     Even,
-    /// All but one or two in the first site: 3+1, 4+1.
+    /// All but one in the same site: 3+1, 4+1.
     Lopsided,
-    /// By chance.
+    /// Random.
     Random,
 }
 
-/// Replaces the topology of `scenario` by one with so many brokers and servers, and says where they are.
+/// Replaces the topology of `scenario` with one for this many brokers and servers, and returns their placement.
 pub(super) fn draw(scenario: &mut Scenario, brokers: usize, servers: usize, random: &mut Random) -> Layout {
     let sites = [1, 2, 3][random.weighted(&[1, 7, 4])];
     let base = scenario.topology.clone();
@@ -46,7 +46,7 @@ pub(super) fn draw(scenario: &mut Scenario, brokers: usize, servers: usize, rand
     let shapes = [Shape::Even, Shape::Lopsided, Shape::Random];
     let mut place = |topology: &mut Topology, like: Option<&Host>, name: &str, count: usize| -> Vec<HostId> {
         let shape = shapes[random.weighted(&[5, 3, 2])];
-        // The site that has more of one need not be the one that has more of the other.
+        // Most brokers and most metadata servers need not be in the same site.
         let first = random.below(sites as u64) as usize;
         let site = |number: usize, random: &mut Random| match shape {
             Shape::Even => number % sites,
@@ -68,13 +68,13 @@ pub(super) fn draw(scenario: &mut Scenario, brokers: usize, servers: usize, rand
     layout
 }
 
-/// Where the base's clients run.
+/// Returns the host of the base scenario's clients.
 fn client_host(scenario: &Scenario) -> Option<HostId> {
     let workload = &scenario.workload;
     workload.producers.first().map(|group| group.host).or(workload.sessions.first().map(|group| group.host))
 }
 
-/// So many sites, those of the base first, joined as the base joins its own.
+/// Returns a topology with `count` sites, starting with those of the base and linked like them.
 fn with_sites(base: &Topology, count: usize) -> Topology {
     let spare = SPARE_SITES.iter().map(|name| (*name).to_owned()).filter(|name| !base.sites.contains(name));
     let sites: Vec<String> = base.sites.iter().cloned().chain(spare).take(count).collect();
@@ -96,7 +96,7 @@ fn with_sites(base: &Topology, count: usize) -> Topology {
     topology
 }
 
-/// A host like another one.
+/// Adds a host with the same settings as `like`.
 fn add(topology: &mut Topology, like: Option<&Host>, name: String, site: SiteId) -> HostId {
     let id = HostId(topology.hosts.len() as u16);
     let name = format!("{name}.{}", topology.site_name(site));

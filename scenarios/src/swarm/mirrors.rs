@@ -1,4 +1,4 @@
-//! The mirrors of a world: between the same clusters as in the base, with workers and settings of its own.
+//! Generates the mirrors of a world: the same flows as in the base, with random workers and settings.
 
 use models::id::HostId;
 use models::random::{Purpose, Random};
@@ -6,15 +6,15 @@ use models::random::{Purpose, Random};
 use crate::mirror::{LagBound, Mirror};
 use crate::scenario::Scenario;
 
-/// The stream of a world that decides on mirrors.
+/// RNG stream for a world's mirrors.
 const MIRRORS: u64 = 8;
 
-/// The mirrors of `base` in a world whose clusters stand already.
+/// Generates the mirrors of `base` for a world whose clusters are already generated.
 pub(super) fn draw(base: &Scenario, scenario: &Scenario, world: u64) -> Vec<Mirror> {
     let mut random = Random::new(world, Purpose::World, MIRRORS);
     let draw = |mirror: &Mirror| {
         let [source, target] = [mirror.from, mirror.to].map(|cluster| scenario.seen_from(cluster));
-        // Beside the target, as it should be, or beside the source, where people put it too.
+        // Workers run next to the target, as recommended, or next to the source, which is also common.
         let home = if random.chance(2, 3) { &target } else { &source };
         let hosts: Vec<HostId> = home.workload.producers.iter().map(|group| group.host).collect();
         let host = hosts.first().copied().unwrap_or(home.workload.admin);

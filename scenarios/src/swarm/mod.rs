@@ -1,13 +1,14 @@
-//! Swarm testing: from a seed to a cluster, a workload and a schedule.
+//! Swarm testing: generates a cluster, a workload and a fault schedule from a seed.
 //!
-//! One profile that always draws from everything finds little: kinds of faults hide each other, and what one configuration
-//! cannot reach another can. So each *world* switches whole kinds of faults off, and draws rates, sizes and the configuration.
-//! [`SEEDS_PER_WORLD`] consecutive seeds share a world: they differ in their schedules and in all that is left to chance after
-//! the warm-up, so that the warm-up of a world has to be computed only once.
+//! A single profile with every fault kind enabled finds little: fault kinds mask each other, and different
+//! configurations reach different states. So each *world* (a generated cluster configuration with its chaos profile)
+//! disables whole fault kinds and picks its own rates, sizes and settings. [`SEEDS_PER_WORLD`] consecutive seeds share
+//! a world. They differ only in their schedules and in randomness after the warm-up, so each world's warm-up is
+//! computed once.
 //!
-//! What is drawn is a [`Scenario`] as a file could have said it: it can be printed, run alone, and kept.
+//! The result is an ordinary [`Scenario`], which can be printed, run on its own and saved.
 //!
-//! After Groce et al., "Swarm Testing", ISSTA 2012.
+//! See Groce et al., "Swarm Testing", ISSTA 2012.
 
 mod configuration;
 mod faults;
@@ -29,25 +30,25 @@ use crate::scenario::Scenario;
 use crate::schedule::Schedule;
 use crate::seeds::Seeds;
 
-/// How many consecutive seeds share a world.
+/// Number of consecutive seeds that share a world.
 pub const SEEDS_PER_WORLD: u64 = 8;
 
-/// The second of several clusters has the configuration of a world so much further on: no two clusters are alike.
+/// Offset between the world numbers of a scenario's clusters, so that each gets a different configuration.
 const WORLDS_OF_A_CLUSTER: u64 = 1 << 40;
 
-/// Which kinds of faults a swarm draws from.
+/// The fault kinds that a swarm generates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Profile {
-    /// What networks between sites do.
+    /// Network faults between sites.
     Wan,
-    /// What disks and power supplies do.
+    /// Disk faults and power loss.
     Disk,
-    /// What clocks do, and processes that stand still.
+    /// Clock faults and process pauses.
     Clock,
     /// Many short outages.
     Flap,
-    /// All of it.
+    /// All kinds.
     Everything,
 }
 
@@ -55,7 +56,7 @@ impl Profile {
     /// All profiles.
     pub const ALL: [Self; 5] = [Self::Wan, Self::Disk, Self::Clock, Self::Flap, Self::Everything];
 
-    /// Its word on the command line.
+    /// Returns the profile's name on the command line.
     pub fn word(self) -> &'static str {
         match self {
             Self::Wan => "wan",
@@ -66,10 +67,10 @@ impl Profile {
         }
     }
 
-    /// The profile of that word.
+    /// Parses a profile name.
     ///
     /// # Errors
-    /// There is none; the message names the nearest one.
+    /// Fails if the name is unknown. The message suggests the closest match.
     pub fn parse(word: &str) -> Result<Self, String> {
         Self::ALL.into_iter().find(|profile| profile.word() == word).ok_or_else(|| {
             let words = Self::ALL.map(Self::word);
@@ -78,32 +79,32 @@ impl Profile {
     }
 }
 
-/// Draws cases from seeds.
+/// Generates test cases from seeds.
 #[derive(Clone, Debug)]
 pub struct Swarm {
-    /// What worlds are made from. Its own faults, chaos profile, rollback, and the expectations that belong to them are left
-    /// out.
+    /// Template for the worlds. Its own faults, chaos profile and rollback are dropped, as are the expectations that
+    /// depend on them.
     pub base: Scenario,
-    /// Which faults.
+    /// Fault kinds to generate.
     pub profile: Profile,
-    /// Whether worlds differ in cluster and settings too, or in the faults alone.
+    /// Whether worlds vary the cluster and its settings, or only the faults.
     pub configuration: Configuration,
 }
 
-/// Whether worlds differ in cluster and settings.
+/// Source of each world's cluster and settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Configuration {
-    /// Each world has one of its own.
+    /// Each world generates its own.
     Drawn,
-    /// Every world has that of the base.
+    /// Every world keeps those of the base.
     Kept,
-    /// Every seed runs the base as it is written, with its own faults and all that it expects, as `sim run` does.
+    /// Every seed runs the base unchanged, with its own faults and expectations, like `sim run`.
     AsWritten,
 }
 
 impl Configuration {
-    /// How many consecutive seeds share a world.
+    /// Returns the number of consecutive seeds that share a world.
     pub const fn seeds_per_world(self) -> u64 {
         match self {
             Self::Drawn | Self::Kept => SEEDS_PER_WORLD,
@@ -112,29 +113,29 @@ impl Configuration {
     }
 }
 
-/// A run in which everything is decided.
+/// A fully determined run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Case {
-    /// What is there. It is the same for all seeds of a world.
+    /// The scenario, shared by all seeds of a world.
     pub scenario: Arc<Scenario>,
-    /// The seeds: the start-up has that of the world.
+    /// The seeds. The start-up seed is the world's number.
     pub seeds: Seeds,
-    /// What happens.
+    /// The fault schedule.
     pub schedule: Schedule,
 }
 
-/// The world of a seed.
+/// Returns the number of the world that a seed belongs to.
 pub const fn world_of(seed: u64) -> u64 {
     seed / SEEDS_PER_WORLD
 }
 
-/// The seeds of a run: the start-up belongs to the world.
+/// Returns the seeds of a run, whose start-up seed is its world's number.
 pub const fn seeds_of(seed: u64) -> Seeds {
     Seeds { start_up: world_of(seed), faults: seed }
 }
 
 impl Swarm {
-    /// World number `world`. Its chaos profile is what the seeds of the world draw their schedules from.
+    /// Generates world number `world`. Its seeds generate their schedules from its chaos profile.
     pub fn world(&self, world: u64) -> Scenario {
         let mut scenario = self.base.clone();
         if self.configuration == Configuration::AsWritten {
@@ -159,17 +160,17 @@ impl Swarm {
         scenario
     }
 
-    /// All kinds of faults that can be in a world, those too that the world does not draw by itself.
+    /// Returns all fault kinds that a world supports, including those that it has disabled.
     pub fn every_kind(&self, world: &Scenario) -> Weights {
         faults::every_kind(self.profile, world)
     }
 
-    /// The case of a seed.
+    /// Generates the case for a seed.
     pub fn case(&self, seed: u64) -> Case {
         self.case_in(Arc::new(self.world(seed / self.configuration.seeds_per_world())), seed)
     }
 
-    /// The same, if its world is at hand.
+    /// Like [`Swarm::case`], for a world that is already generated.
     pub fn case_in(&self, world: Arc<Scenario>, seed: u64) -> Case {
         let schedule = Schedule::draw(&world, seed);
         let seeds = if self.configuration == Configuration::AsWritten { seed.into() } else { seeds_of(seed) };
@@ -177,7 +178,7 @@ impl Swarm {
     }
 }
 
-/// A configuration for each of several clusters, as if it were alone, in one world.
+/// Generates each cluster's configuration independently, and merges the clusters into one scenario.
 fn several(base: &Scenario, world: u64) -> Scenario {
     let one = |cluster: ClusterId| {
         let mut scenario = base.seen_from(cluster);

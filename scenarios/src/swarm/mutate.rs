@@ -1,5 +1,4 @@
-//! Changes of a schedule: a fault moved, lengthened, shortened, added, taken away, given another target, or put to a moment at
-//! which something happened.
+//! Schedule mutation: moves, resizes, adds, removes or retargets faults, or aligns them with events of an earlier run.
 
 use std::borrow::Cow;
 
@@ -12,21 +11,21 @@ use crate::fault::{Fault, HostSelector, ProcessSelector};
 use crate::scenario::Scenario;
 use crate::schedule::{Planned, Schedule, Timed};
 
-/// More faults than this hide each other.
+/// Maximum number of faults; more would mask each other.
 const MOST_FAULTS: usize = 24;
-/// A move is this long at least, and the fault phase at most.
+/// Minimum time by which a fault is moved. The maximum is the length of the fault phase.
 const SHORTEST_MOVE: Span = Span::from_ms(20);
-/// How far from a moment a fault may begin: half of the time before it, half after.
+/// Offset of an aligned fault from its event, equally likely before or after it.
 const NEAR: (Span, Span) = (Span::from_ms(1), Span::from_secs(3));
 
-/// What a schedule is changed with.
+/// Inputs to a mutation.
 #[derive(Clone, Copy, Debug)]
 pub struct Material<'a> {
-    /// What is there. New faults have the lengths and severities of its chaos profile.
+    /// The scenario. New faults take their durations and severities from its chaos profile.
     pub scenario: &'a Scenario,
     /// Kinds that a new fault may have although the profile leaves them out.
     pub every_kind: &'a Weights,
-    /// Moments of the parent's run at which something happened, since the end of the warm-up.
+    /// Times of notable events in the parent's run, relative to the end of the warm-up.
     pub moments: &'a [Span],
     /// Another schedule for the same scenario.
     pub other: Option<&'a Schedule>,
@@ -44,7 +43,7 @@ enum Change {
     AddAligned,
 }
 
-/// How often each is tried. Faults at interesting moments are what chance alone rarely finds.
+/// Relative frequency of each mutation. Aligned faults are favoured, since random timing rarely hits those moments.
 const CHANGES: [(Change, u64); 8] = [
     (Change::Move, 10),
     (Change::Resize, 12),
@@ -56,7 +55,7 @@ const CHANGES: [(Change, u64); 8] = [
     (Change::AddAligned, 18),
 ];
 
-/// A schedule that differs from `parent` in one to four changes.
+/// Applies one to four random mutations to `parent`.
 pub fn mutate(parent: &Schedule, material: Material<'_>, random: &mut Random) -> Schedule {
     let mut faults: Vec<Planned> = parent.faults.iter().map(Timed::planned).collect();
     let changes = 1 + random.weighted(&[40, 30, 20, 10]);
@@ -114,12 +113,11 @@ fn apply(change: Change, faults: &mut Vec<Planned>, material: Material<'_>, rand
     }
 }
 
-/// One fault more. Half of the time it has a kind that the world does not draw: swarm testing leaves kinds out so that they do
-/// not hide others, and what needs two kinds that no world has together would never be seen. Half of the time it hits whom
-/// another fault hits.
+/// Adds a fault. Half of the time its kind may be one that the world has disabled, since a bug that needs two kinds
+/// which no world combines would otherwise never be found. Half of the time it shares a target with an existing fault.
 fn add(faults: &mut Vec<Planned>, material: Material<'_>, random: &mut Random) {
     let Some(profile) = &material.scenario.chaos else { return };
-    // Of a seed of its own: the number of the fault is of no importance then.
+    // With a fresh seed, the fault number does not matter.
     let seed = random.word();
     let mut new = if random.chance(1, 2) && !material.every_kind.is_empty() {
         let weights = material.every_kind.clone();
@@ -143,7 +141,7 @@ fn add(faults: &mut Vec<Planned>, material: Material<'_>, random: &mut Random) {
     faults.extend(new);
 }
 
-/// The process that a fault hits, itself or by its host.
+/// Returns the process that a fault targets, directly or through its host.
 fn target(fault: &Fault) -> Option<ProcessSelector> {
     fault.process().or_else(|| match fault.host() {
         Some(HostSelector::Of(process)) => Some(process),
@@ -151,7 +149,7 @@ fn target(fault: &Fault) -> Option<ProcessSelector> {
     })
 }
 
-/// The scenario as it is seen from that cluster.
+/// Returns the scenario with `cluster` as the current cluster.
 fn seen_from(scenario: &Scenario, cluster: ClusterId) -> Cow<'_, Scenario> {
     match scenario.others.is_empty() {
         true => Cow::Borrowed(scenario),
@@ -159,7 +157,7 @@ fn seen_from(scenario: &Scenario, cluster: ClusterId) -> Cow<'_, Scenario> {
     }
 }
 
-/// The same fault of that process or of its host, if it hits one that can be it.
+/// Retargets the fault at `process` or its host, if that is a valid target for it.
 fn aimed(fault: &Fault, process: ProcessSelector, scenario: &Scenario) -> Fault {
     if is_of_a_broker(fault, scenario) && scenario.is_in_ensemble(process)
         || is_of_a_controller(fault) && !scenario.is_in_ensemble(process)
@@ -174,18 +172,18 @@ fn aimed(fault: &Fault, process: ProcessSelector, scenario: &Scenario) -> Fault 
     }
 }
 
-/// Whether a drawn fault hits brokers alone.
+/// Returns whether a generated fault may only target brokers.
 fn is_of_a_broker(fault: &Fault, scenario: &Scenario) -> bool {
     matches!(fault, Fault::AuthFailed { .. } | Fault::DamageIndexes { .. })
         || matches!(fault, Fault::LoseDisk { .. }) && scenario.cluster.kafka.quorum.is_some()
 }
 
-/// Whether a drawn fault is about the votes of controllers.
+/// Returns whether a generated fault changes the voter set.
 fn is_of_a_controller(fault: &Fault) -> bool {
     matches!(fault, Fault::AddController { .. } | Fault::RemoveController { .. })
 }
 
-/// What the other schedule does from some moment on takes the place of what this one does.
+/// Replaces the faults on one side of a random time with those of the other schedule.
 fn splice(faults: &mut Vec<Planned>, material: Material<'_>, random: &mut Random) {
     let Some(other) = material.other else { return };
     let at = random.span(Span::ZERO, material.scenario.phases.faults);
@@ -195,7 +193,7 @@ fn splice(faults: &mut Vec<Planned>, material: Material<'_>, random: &mut Random
     faults.extend(theirs.map(Timed::planned));
 }
 
-/// Begins the fault just before or after a moment, or ends it there.
+/// Moves the fault's start or end close to one of `moments`.
 fn align(planned: &mut Planned, moments: &[Span], random: &mut Random) {
     if moments.is_empty() {
         return;
@@ -210,12 +208,12 @@ fn align(planned: &mut Planned, moments: &[Span], random: &mut Random) {
     }
 }
 
-/// The same fault of somebody else.
+/// Gives the fault a different target or direction.
 fn retarget(fault: &Fault, scenario: &Scenario, random: &mut Random) -> Fault {
     let brokers = scenario.cluster.kafka.brokers.iter().map(|broker| ProcessSelector::Broker(broker.id));
     let mut targets: Vec<ProcessSelector> = brokers.collect();
     if scenario.cluster.has_kafka() {
-        // In KRaft mode it stands among the others below.
+        // In KRaft mode the controller is added below, as the ensemble leader.
         targets.extend(scenario.cluster.kafka.quorum.is_none().then_some(ProcessSelector::Controller));
         let partitions: Vec<_> = scenario.workload.all_partitions().collect();
         targets.push(ProcessSelector::LeaderOf(*random.pick(&partitions)));
@@ -238,7 +236,7 @@ fn retarget(fault: &Fault, scenario: &Scenario, random: &mut Random) -> Fault {
     }
 }
 
-/// Within the phase, in whole milliseconds, and with parts that are no longer than the whole.
+/// Clamps the fault to the phase, rounds it to milliseconds, and caps its grace period and delay at its duration.
 fn fit(planned: &mut Planned, phase: Span) {
     let whole = |span: Span| Span::from_ms(span.as_ms());
     if planned.is_permanent() {

@@ -1,4 +1,4 @@
-//! The controllers of a world in KRaft mode.
+//! Generates the KRaft controllers of a world.
 
 use models::id::{BrokerId, HostId};
 use models::kafka::config::BrokerConfig;
@@ -6,10 +6,10 @@ use models::random::Random;
 
 use crate::cluster::{Controller, Quorum};
 
-/// Controllers are numbered from here on: no broker of a world has such an id.
+/// First controller id, above all broker ids in a world.
 const FIRST: i32 = 101;
 
-/// Gives each host a controller, and all of them their settings.
+/// Places a controller on each host and picks the quorum's settings.
 pub(super) fn draw(quorum: &mut Quorum, hosts: &[HostId], random: &mut Random) {
     let controllers = (FIRST..).zip(hosts).map(|(id, host)| Controller { id: BrokerId(id), host: *host });
     quorum.controllers = controllers.collect();
@@ -18,17 +18,17 @@ pub(super) fn draw(quorum: &mut Quorum, hosts: &[HostId], random: &mut Random) {
         *initial = quorum.controllers.iter().map(|controller| controller.id).collect();
     }
     let config = &mut quorum.config;
-    // The defaults, and what people set who want it quicker, or have a bad line.
+    // The defaults, and typical tunings for faster failover or a slow link.
     (config.election_timeout_ms, config.fetch_timeout_ms) =
         *random.pick(&[(1_000, 2_000), (1_000, 2_000), (500, 1_000), (2_000, 5_000)]);
-    // The shorter a session, the more faults outlast it.
+    // More faults outlast a shorter session.
     (config.heartbeat_interval_ms, config.session_timeout_ms) =
         *random.pick(&[(2_000, 9_000), (2_000, 9_000), (1_000, 4_500), (2_000, 18_000)]);
     config.max_idle_interval_ms = *random.pick(&[500, 500, 100, 2_000]);
     config.append_linger_ms = *random.pick(&[25, 25, 0]);
 }
 
-/// What brokers need for ZooKeeper alone is not worth a line of a file.
+/// Resets ZooKeeper-only broker options, so that they are not written to scenario files.
 pub(super) fn forget_zookeeper(config: &mut BrokerConfig) {
     let BrokerConfig {
         zookeeper_session_timeout_ms,

@@ -13,7 +13,7 @@ fn swarm(base: &str, profile: Profile) -> Swarm {
 }
 
 #[test]
-fn a_drawn_world_is_one_that_a_file_could_have_said() {
+fn a_generated_world_round_trips_through_a_file() {
     let bases = [
         "stretch-cluster",
         "consumer-group-wan-cut",
@@ -59,8 +59,8 @@ fn worlds_of_a_cluster_without_zookeeper_have_none() {
         seen.insert((quorum.controllers.len(), quorum.config.session_timeout_ms));
         assert!(drawn.cluster.zookeeper.servers.is_empty() && drawn.workload.sessions.is_empty());
         assert_eq!(drawn.expect.permitted_losses, None, "its settings may permit some");
-        assert!(drawn.expect.at_end.is_empty(), "its quorum may lose its voters for good");
-        // A schedule changed by chance still hits what is there. A single broker has nobody to be cut from.
+        assert!(drawn.expect.at_end.is_empty(), "its quorum may lose its voters permanently");
+        // A mutated schedule still has valid targets. A single broker has no peer to be partitioned from.
         if world % 3 > 0 || drawn.cluster.kafka.brokers.len() < 2 {
             continue;
         }
@@ -79,7 +79,7 @@ fn worlds_of_a_cluster_without_zookeeper_have_none() {
 }
 
 #[test]
-fn a_leader_that_nobody_joins_has_given_up_before_the_start_is_over() {
+fn the_warm_up_outlasts_a_leader_that_no_follower_joins() {
     let worlds = |base| (0..60).map(move |world| swarm(base, Profile::Everything).world(world));
     let mut longer = 0;
     for world in worlds("stretch-cluster").chain(worlds("zookeeper-2-2-cut")) {
@@ -88,7 +88,7 @@ fn a_leader_that_nobody_joins_has_given_up_before_the_start_is_over() {
         assert!(world.phases.warm_up >= Span::from_secs(30).max(world.start_up.1 + alone + Span::from_secs(10)));
         longer += usize::from(world.phases.warm_up > Span::from_secs(60));
     }
-    assert!(longer > 0, "the drawn limits reach beyond the library's warm-up");
+    assert!(longer > 0, "the generated limits reach beyond the library's warm-up");
 }
 
 #[test]
@@ -135,7 +135,7 @@ fn worlds_reach_every_size_and_switch_kinds_off() {
 }
 
 #[test]
-fn without_drawn_configuration_the_cluster_stays() {
+fn a_kept_configuration_leaves_the_cluster_unchanged() {
     let mut swarm = swarm("stretch-cluster", Profile::Wan);
     swarm.configuration = Configuration::Kept;
     let world = swarm.world(5);
@@ -144,7 +144,7 @@ fn without_drawn_configuration_the_cluster_stays() {
 }
 
 #[test]
-fn a_wrong_profile_is_named_with_the_nearest() {
+fn an_unknown_profile_gets_a_suggestion() {
     assert_eq!(Profile::parse("disk"), Ok(Profile::Disk));
     let error = Profile::parse("disc").unwrap_err();
     assert_eq!(error, "there is no profile `disc`; did you mean `disk`?; valid: wan, disk, clock, flap, everything");

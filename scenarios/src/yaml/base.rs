@@ -1,18 +1,18 @@
-//! `base: stretch-cluster`: a file that says only in what it differs from another one.
+//! Scenario inheritance: with `base: stretch-cluster`, a file specifies only its differences from another scenario.
 
 use std::path::Path;
 
 use super::node::{self, Key, Node, Position, SyntaxError, Value};
 
-/// Bases of bases; nobody follows more, and a circle has no end.
+/// Maximum depth of inheritance, which also stops cycles.
 const MAX_BASES: usize = 8;
-/// What a scenario says of itself is not true of one that is made of it.
+/// Fields that are not inherited.
 const OWN: [&str; 3] = ["name", "description", "demonstrates"];
 
-/// Finds the text of the scenario that a file names as its base, or says why there is none.
+/// Resolves the name of a base to its text, or to an error message.
 pub(crate) type Find<'a> = &'a dyn Fn(&str) -> Result<String, String>;
 
-/// The file with everything that it leaves to its base.
+/// Merges a file with its chain of bases.
 pub(super) fn completed(file: Node, find: Find<'_>) -> Result<Node, SyntaxError> {
     completed_below(file, find, MAX_BASES)
 }
@@ -27,7 +27,7 @@ fn completed_below(mut file: Node, find: Find<'_>, bases: usize) -> Result<Node,
         return Err(bad("expected the name of a scenario, such as stretch-cluster, or a scenario file".to_owned()));
     };
     if bases == 0 {
-        return Err(bad(format!("more than {MAX_BASES} bases, one upon the other")));
+        return Err(bad(format!("more than {MAX_BASES} bases in the inheritance chain")));
     }
     let text = find(name).map_err(bad)?;
     let in_base = |(inner, what): SyntaxError| bad(format!("{name}:{}:{}: {what}", inner.line, inner.column));
@@ -41,14 +41,15 @@ fn completed_below(mut file: Node, find: Find<'_>, bases: usize) -> Result<Node,
     if let Value::Map(entries) = &mut base.value {
         entries.retain(|(key, _)| !OWN.contains(&key.name.as_str()));
     }
-    // What is wrong in the whole is mended in this file.
+    // Report errors in inherited values at this file's `base` line, since this is the file to fix.
     move_to(&mut base, at);
     Ok(merged(base, file, ""))
 }
 
-/// Maps are put together; of anything else the file's own counts. Nothing in place of something takes it away.
+/// Merges `own` over `base`. Maps are merged recursively, other values are replaced, and an empty value removes the
+/// inherited one.
 pub(crate) fn merged(base: Node, own: Node, name: &str) -> Node {
-    // What happens is one story: half of another one makes none.
+    // A schedule is replaced as a whole, since a mix of two would be meaningless.
     let (Value::Map(inherited), Value::Map(_), false) = (&base.value, &own.value, name == "schedule") else {
         return own;
     };
@@ -100,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_says_only_what_differs() {
+    fn a_file_overrides_only_what_it_specifies() {
         let base = Scenario::library("stretch-cluster").unwrap();
         let text = "name: mine\nbase: stretch-cluster\ncluster: {kafka: {options: {min.insync.replicas: 2}}}\n\
                     schedule: {faults: [{at: 5s, for: 10s, fault: cut, between: [london, frankfurt]}]}\nexpect: {at_end: }\n";
@@ -108,13 +109,13 @@ mod tests {
         assert_eq!((mine.name.as_str(), mine.description.as_str()), ("mine", ""));
         assert!(mine.cluster.kafka.brokers.iter().all(|broker| broker.config.min_insync_replicas == 2));
         assert_eq!((mine.topology, mine.workload), (base.topology, base.workload));
-        assert_eq!(parsed("base: stretch-cluster").unwrap().name, "mine", "as its file");
-        assert_eq!((mine.faults.len(), mine.chaos), (1, None), "the drawn faults of the base are gone");
+        assert_eq!(parsed("base: stretch-cluster").unwrap().name, "mine", "named after its file");
+        assert_eq!((mine.faults.len(), mine.chaos), (1, None), "the random faults of the base are gone");
         assert_eq!((mine.expect.at_end.len(), mine.expect.steady_state), (0, base.expect.steady_state));
     }
 
     #[test]
-    fn what_is_wrong_is_told_at_the_line_that_can_mend_it() {
+    fn errors_are_reported_at_a_line_of_the_inheriting_file() {
         for (text, expected) in [
             ("name: x\nbase: strech-cluster", "mine.yaml:2:7: base: there is no scenario `strech-cluster`"),
             ("name: x\nbase: [a]", "mine.yaml:2:7: base: expected the name"),

@@ -1,4 +1,4 @@
-//! `cluster:`.
+//! Parser for the `cluster:` section.
 
 use models::defect::{Defect, Defects, System};
 use models::id::{BrokerId, HostId, Sid};
@@ -19,7 +19,7 @@ use crate::cluster::{Broker, Cluster, Controller, FIXED, Kafka, Quorum, ZooKeepe
 use crate::node_options::{Misplaced, NodeOptions};
 use crate::topology::Topology;
 
-/// What `mode` is where there is no ZooKeeper.
+/// Value of `mode` for KRaft.
 const KRAFT: &str = "kraft";
 /// Values of `mode`. Case is ignored, since Kafka writes them "ZooKeeper" and "KRaft".
 const MODES: [&str; 2] = ["zookeeper", KRAFT];
@@ -37,13 +37,13 @@ pub(super) fn read(item: &Item<'_>, topology: &Topology) -> Cluster {
     cluster
 }
 
-/// `zookeeper:` and `kafka:`, among whatever else is said of a cluster.
+/// Reads the `zookeeper:` and `kafka:` fields of a cluster.
 pub(super) fn read_systems(fields: &mut Fields<'_>, topology: &Topology) -> Cluster {
     let kafka = fields.optional("kafka");
     let is_kraft = kafka.as_ref().is_some_and(|item| is_kraft(item));
     let zookeeper = if is_kraft { fields.optional("zookeeper") } else { fields.required("zookeeper") };
     if let Some(item) = zookeeper.as_ref().filter(|_| is_kraft) {
-        item.error("a cluster in KRaft mode has no ZooKeeper: its controllers stand in `kafka.controllers`");
+        item.error("a cluster in KRaft mode has no ZooKeeper: list its controllers in `kafka.controllers`");
     }
     let zookeeper =
         zookeeper.filter(|_| !is_kraft).map_or_else(ZooKeeper::none, |item| read_zookeeper(&item, topology));
@@ -55,7 +55,8 @@ fn is_mode(word: &str) -> bool {
     MODES.iter().any(|mode| mode.eq_ignore_ascii_case(word))
 }
 
-/// Whether to read `kafka` in KRaft mode. With an invalid `mode` the other fields decide, so that it causes one error only.
+/// Returns whether to read `kafka` in KRaft mode. If `mode` is invalid, the other fields decide, so that it causes only
+/// one error.
 fn is_kraft(kafka: &Item<'_>) -> bool {
     let is_meant = |mode: &str| match is_mode(mode) {
         true => mode.eq_ignore_ascii_case(KRAFT),
@@ -116,9 +117,9 @@ fn read_kafka(item: &Item<'_>, topology: &Topology, zookeeper: &ZooKeeper) -> Ka
         let controllers =
             fields.required("controllers").map_or_else(Vec::new, |item| read_controllers(&item, topology));
         let initial = fields.optional(INITIAL).map(|item| read_initial(&item, &controllers, release));
-        let bootstrap = fields.optional(BOOTSTRAP).map(|item| {
-            read_nodes(&item, &controllers, "nobody could be asked for the leader: name at least one controller")
-        });
+        let bootstrap = fields
+            .optional(BOOTSTRAP)
+            .map(|item| read_nodes(&item, &controllers, "list at least one controller to query for the leader"));
         let quorum = Quorum {
             config: QuorumConfig::default(),
             broker_config: None,
@@ -131,8 +132,7 @@ fn read_kafka(item: &Item<'_>, topology: &Topology, zookeeper: &ZooKeeper) -> Ka
     } else {
         for name in ["controllers", CONTROLLER_OPTIONS, INITIAL, BOOTSTRAP] {
             if let Some(controllers) = fields.optional(name) {
-                controllers
-                    .error("only a cluster in KRaft mode has controllers of their own; say so with `mode: kraft`");
+                controllers.error("controller settings require KRaft mode; add `mode: kraft`");
             }
         }
         Kafka { version: version(read_release(&mut fields, KafkaRelease::parse)), ..no_kafka() }
@@ -168,7 +168,9 @@ fn read_kafka(item: &Item<'_>, topology: &Topology, zookeeper: &ZooKeeper) -> Ka
             let mut controllers = kafka.quorum.iter().flat_map(|quorum| &quorum.controllers);
             if let Some(other) = controllers.find(|controller| controller.id.0 == id && controller.host != host) {
                 let place = topology.host_name(other.host);
-                item.error(format!("node {id} is a controller on `{place}`; to be a broker too, it has to run there"));
+                item.error(format!(
+                    "node {id} is a controller on `{place}`; a combined node's broker must run on the same host"
+                ));
             }
             kafka.brokers.push(Broker { id: BrokerId(id), host, zookeeper_connect: connect, config });
         }
@@ -212,7 +214,7 @@ fn read_controller_options(fields: &mut Fields<'_>, kafka: &mut Kafka, common: B
     }
 }
 
-/// `controllers:`.
+/// Reads `controllers:`.
 fn read_controllers(item: &Item<'_>, topology: &Topology) -> Vec<Controller> {
     let mut controllers = Vec::new();
     for (key, item) in item.entries("controllers") {
@@ -228,15 +230,15 @@ fn read_controllers(item: &Item<'_>, topology: &Topology) -> Vec<Controller> {
     controllers
 }
 
-/// `initial_controllers:`.
+/// Reads `initial_controllers:`.
 fn read_initial(item: &Item<'_>, controllers: &[Controller], release: Option<KraftRelease>) -> Vec<BrokerId> {
     if let Some(release) = release.filter(|release| !release.changes_voters()) {
-        item.error(format!("the voters of Kafka {release} never change: leave `{INITIAL}` out, or take 3.9 or later"));
+        item.error(format!("Kafka {release} has no dynamic quorum: remove `{INITIAL}`, or use 3.9 or later"));
     }
-    read_nodes(item, controllers, "somebody has to vote: name at least one controller")
+    read_nodes(item, controllers, "the quorum needs a voter: list at least one controller")
 }
 
-/// Some of the controllers. `none` is what is wrong with an empty list.
+/// Reads a list of controller ids. `none` is the error message for an empty list.
 fn read_nodes(item: &Item<'_>, controllers: &[Controller], none: &str) -> Vec<BrokerId> {
     let mut nodes = Vec::new();
     for entry in item.list() {
@@ -257,7 +259,7 @@ fn read_nodes(item: &Item<'_>, controllers: &[Controller], none: &str) -> Vec<Br
     nodes
 }
 
-/// A key that is a number. `number` says so at the key.
+/// Parses a numeric map key, reporting errors at the key's position.
 fn number<T>(key: &Key, item: &Item<'_>, range: std::ops::RangeInclusive<T>) -> Option<T>
 where
     T: std::str::FromStr + PartialOrd + std::fmt::Display,
@@ -266,14 +268,18 @@ where
     // `01` and `1` would be two keys for one id.
     let value = value.filter(|_| key.name == "0" || !key.name.starts_with(['0', '+']));
     if value.is_none() {
-        let message =
-            format!("`{}` is no id; expected a whole number from {} to {}", key.name, range.start(), range.end());
+        let message = format!(
+            "`{}` is not a valid id; expected a whole number from {} to {}",
+            key.name,
+            range.start(),
+            range.end()
+        );
         item.report.error(key.at, &item.path, message);
     }
     value
 }
 
-/// `host: NAME` among other fields, or the name alone.
+/// Reads either a mapping with `host: NAME` or just the name.
 fn host_entry(item: &Item<'_>, topology: &Topology, more: impl FnOnce(&mut Fields<'_>)) -> Option<HostId> {
     if let Value::Scalar(_) = item.node.value {
         return host_of(item, topology);
@@ -296,7 +302,7 @@ pub(super) fn host_of(item: &Item<'_>, topology: &Topology) -> Option<HostId> {
     host
 }
 
-/// Servers of the ensemble by their ids, in the order written.
+/// Reads a list of ZooKeeper server ids, preserving their order.
 pub(super) fn read_sids(item: &Item<'_>, zookeeper: &ZooKeeper) -> Vec<Sid> {
     let mut listed = Vec::new();
     for entry in item.list() {
@@ -317,42 +323,42 @@ pub(super) fn read_sids(item: &Item<'_>, zookeeper: &ZooKeeper) -> Vec<Sid> {
 pub(super) fn read_connect(item: &Item<'_>, zookeeper: &ZooKeeper) -> Vec<Sid> {
     let connect = read_sids(item, zookeeper);
     if connect.is_empty() && item.report.is_clean() {
-        item.error("a connect string names at least one ZooKeeper server");
+        item.error("a connect string needs at least one ZooKeeper server");
     }
     connect
 }
 
-/// `version:`; none for [`FIXED`].
+/// Reads `version:`; `None` for [`FIXED`].
 fn read_release<R>(fields: &mut Fields<'_>, parse: impl Fn(&str) -> Result<R, String>) -> Option<R> {
     let item = fields.optional("version")?;
     let text = item.text("`fixed` or a release").filter(|text| *text != FIXED)?;
     parse(text).map_err(|expected| item.error(format!("`{text}` is not valid; expected `{FIXED}`, or {expected}"))).ok()
 }
 
-/// The word for a release, or for none.
+/// Returns the version string of a release, or [`FIXED`] for none.
 fn version(release: Option<impl ToString>) -> String {
     release.map_or_else(|| FIXED.to_owned(), |release| release.to_string())
 }
 
-/// Those of the release and those of `defects:`.
+/// Returns the release's known bugs plus those listed in `defects:`.
 fn read_defects(fields: &mut Fields<'_>, system: System, of_release: Defects) -> Defects {
     let mut defects = of_release;
     let mine = Defect::ALL.iter().filter(|defect| defect.facts().system == system);
     let words: Vec<(&str, Defect)> = mine.map(|defect| (defect.word(), *defect)).collect();
     for item in fields.optional("defects").iter().flat_map(Item::list) {
-        let Some(word) = item.text("the word for a defect") else { continue };
+        let Some(word) = item.text("the name of a defect") else { continue };
         match words.iter().find(|(known, _)| *known == word) {
             Some((_, defect)) => defects = defects.with(*defect),
             None => {
                 let valid: Vec<&str> = words.iter().map(|(known, _)| *known).collect();
-                item.error(format!("{}; `sim defects list` names them all", unknown("defect", word, &valid)));
+                item.error(format!("{}; `sim defects list` lists them all", unknown("defect", word, &valid)));
             }
         }
     }
     defects
 }
 
-/// Options of `server.properties`; `quorum` takes those that only KRaft mode has, which a single broker cannot set.
+/// Applies `server.properties` options. KRaft-only options go to `quorum`, and cannot be set for a single broker.
 fn apply_broker(item: &Item<'_>, config: &mut BrokerConfig, mut quorum: Option<&mut QuorumConfig>) {
     let mut table: Vec<OptionInfo> =
         BrokerConfig::table().into_iter().filter(|option| option.name != "broker.id").collect();
@@ -369,27 +375,27 @@ fn apply_broker(item: &Item<'_>, config: &mut BrokerConfig, mut quorum: Option<&
     });
 }
 
-/// What Kafka refuses is refused here too.
+/// Rejects configurations that Kafka rejects.
 fn check_options(item: &Item<'_>, config: &BrokerConfig) {
     if let Err((_, message)) = config.validate() {
         item.error(message);
     }
 }
 
-/// A release speaks no protocol that came after it, and a defect that went with the rules of its time needs them.
+/// Checks that the release supports the protocol version, and that it is old enough for the enabled known bugs.
 fn check_protocol(item: &Item<'_>, config: &BrokerConfig, kafka: &Kafka) {
     let Some(given) = config.inter_broker_protocol_version else { return };
     if let Some(release) = kafka.release().filter(|release| given > release.protocol()) {
         let newest = release.protocol();
         item.error(format!(
-            "`inter.broker.protocol.version` is `{given}`, but Kafka {release} speaks none newer than {newest}"
+            "`inter.broker.protocol.version` is `{given}`, but Kafka {release} supports at most {newest}"
         ));
     }
     for defect in kafka.defects.iter() {
         if let Some(needed) = ProtocolVersion::needed_by(defect).filter(|needed| given > *needed) {
             item.error(format!(
-                "`inter.broker.protocol.version` `{given}` is too new for the defect `{defect}`, which needs the rules of \
-                 {needed} or older; leave the option out to get them"
+                "`inter.broker.protocol.version` `{given}` is too new for the defect `{defect}`, which needs {needed} or \
+                older; remove the option to use a matching version"
             ));
         }
     }
@@ -401,7 +407,7 @@ pub(super) fn apply(item: &Item<'_>, table: &[OptionInfo], set: impl FnMut(&str,
     apply_named(item, &names, set);
 }
 
-/// The same, where options are known by their names alone.
+/// Like [`apply`], given only the option names.
 pub(super) fn apply_named(item: &Item<'_>, names: &[&str], mut set: impl FnMut(&str, &str) -> Result<(), OptionError>) {
     for (key, value) in item.entries("options by their real names") {
         let Value::Scalar(text) = &value.node.value else {

@@ -1,4 +1,4 @@
-//! `cluster:` with its `workload:` and `expect:`, or several of them under `clusters:`.
+//! Parser for `cluster:` with its `workload:` and `expect:`, or several of them under `clusters:`.
 
 use models::id::ClusterId;
 
@@ -11,10 +11,10 @@ use crate::scenario::NamedCluster;
 use crate::topology::Topology;
 use crate::workload::Workload;
 
-/// Most clusters of a scenario.
+/// Maximum number of clusters in a scenario.
 const MAX_CLUSTERS: usize = 50;
 
-/// All clusters; at least one.
+/// Reads all clusters; always returns at least one.
 pub(super) fn read(fields: &mut Fields<'_>, topology: &Topology) -> Vec<NamedCluster> {
     let (cluster, several, workload) =
         (fields.optional("cluster"), fields.optional("clusters"), fields.optional("workload"));
@@ -32,14 +32,16 @@ pub(super) fn read(fields: &mut Fields<'_>, topology: &Topology) -> Vec<NamedClu
     };
     for (word, item) in [("cluster", cluster), ("workload", workload)] {
         if let Some(item) = item {
-            item.error(format!("`{word}` stands beside `clusters`; say it of one of them"));
+            item.error(format!("`{word}` cannot be used together with `clusters`; move it into one of the clusters"));
         }
     }
     let mut clusters: Vec<NamedCluster> = Vec::new();
     for (key, item) in several.entries("clusters") {
         if key.name.is_empty() || key.name.len() > 32 || !is_name(&key.name) {
-            let message =
-                format!("`{}` is no name of a cluster: up to 32 lower-case letters, digits and `-`", key.name);
+            let message = format!(
+                "`{}` is not a valid cluster name; expected up to 32 lower-case letters, digits and `-`",
+                key.name
+            );
             item.report.error(key.at, &item.path, message);
         }
         let id = ClusterId(u8::try_from(clusters.len()).unwrap_or(u8::MAX));
@@ -56,7 +58,7 @@ pub(super) fn read(fields: &mut Fields<'_>, topology: &Topology) -> Vec<NamedClu
     clusters
 }
 
-/// One of several. What is expected of all is expected of it, unless it says something of its own.
+/// Reads one entry of `clusters:`. It inherits the top-level expectations unless it has its own.
 fn read_one(item: &Item<'_>, topology: &Topology, id: ClusterId, name: String, all: &Expect) -> NamedCluster {
     let mut fields = item.fields();
     let cluster = cluster::read_systems(&mut fields, topology);
@@ -67,7 +69,7 @@ fn read_one(item: &Item<'_>, topology: &Topology, id: ClusterId, name: String, a
     NamedCluster { id, name, cluster, workload, expect }
 }
 
-/// How many processes a cluster and its clients have, the admin client aside.
+/// Counts the processes of a cluster and its clients, excluding the admin client.
 pub(super) fn processes(cluster: &Cluster, workload: &Workload) -> usize {
     cluster.zookeeper.servers.len()
         + cluster.kafka.quorum.as_ref().map_or(0, |quorum| quorum.controllers.len())

@@ -1,4 +1,4 @@
-//! `expect:`.
+//! Parser for the `expect:` section.
 
 use models::kafka::metrics::Metric;
 use models::laws::Law;
@@ -35,13 +35,13 @@ pub(crate) fn law_words() -> Vec<(&'static str, Law)> {
     words
 }
 
-/// Each law once.
+/// Reads a list of invariants, rejecting duplicates.
 fn laws(item: &Item<'_>) -> Vec<Law> {
     let words = law_words();
     let mut laws: Vec<Law> = Vec::new();
     for item in item.list() {
         match item.choice(&words) {
-            Some(law) if laws.contains(&law) => item.error(format!("{law} is named twice")),
+            Some(law) if laws.contains(&law) => item.error(format!("{law} is listed twice")),
             law => laws.extend(law),
         }
     }
@@ -52,7 +52,7 @@ fn checks(item: &Item<'_>, topology: &Topology) -> Vec<Check> {
     item.list().iter().filter_map(|item| check(item, topology)).collect()
 }
 
-/// One measure with its bound, and when it counts.
+/// Reads a check: one measure, its bound and its timing.
 fn check(item: &Item<'_>, topology: &Topology) -> Option<Check> {
     let mut fields = item.fields();
     let name = fields.optional("name").and_then(|item| item.text("a text")).unwrap_or_default().to_owned();
@@ -70,7 +70,7 @@ fn check(item: &Item<'_>, topology: &Topology) -> Option<Check> {
     let [(what, bound)] = found[..] else {
         fields.finish();
         item.error(format!(
-            "a check has one measure, such as `availability: \">= 99.9%\"`, and {} stand here",
+            "a check needs exactly one measure, such as `availability: \">= 99.9%\"`; found {}",
             found.len()
         ));
         return None;
@@ -78,19 +78,19 @@ fn check(item: &Item<'_>, topology: &Topology) -> Option<Check> {
     fields.finish();
     if matches!(what, Measure::Total(_)) && [at, from, until, over, patience].iter().any(Option::is_some) {
         item.error(format!(
-            "`{}` is one value for the whole run: it has no `at`, `from`, `until`, `over` and `for`",
+            "`{}` is one value for the whole run; remove `at`, `from`, `until`, `over` and `for`",
             what.word()
         ));
     }
     if over.is_some() && !matches!(what, Measure::Level(_)) {
         let levels: Vec<&str> = Level::WORDS.iter().map(|(word, _)| *word).collect();
-        item.error(format!("`over` belongs to {}", levels.join(", ")));
+        item.error(format!("`over` applies only to {}", levels.join(", ")));
     }
     if over.is_some_and(|over| over < Span::from_secs(1)) {
         item.error("`over` must be 1s or longer");
     }
     if at.is_some() && from.or(until).is_some() {
-        item.error("`at` is a moment of its own: leave out `from` and `until`");
+        item.error("`at` cannot be combined with `from` or `until`");
     }
     let from = at.or(from).unwrap_or_default();
     if until.is_some_and(|until| until < from) {
@@ -131,7 +131,7 @@ fn gauges_of(fields: &mut Fields<'_>, topology: &Topology) -> Vec<(Gauge, Bound)
     bounds
 }
 
-/// A map from some words to bounds.
+/// Reads a map from keywords to bounds.
 fn read_each(item: &Item<'_>, of: &str, what: &str, words: &[(&str, Gauge)], into: &mut Vec<(Gauge, Bound)>) {
     for (key, item) in item.entries(of) {
         match words.iter().find(|(word, _)| *word == key.name) {
@@ -141,12 +141,12 @@ fn read_each(item: &Item<'_>, of: &str, what: &str, words: &[(&str, Gauge)], int
     }
 }
 
-/// `3`, `<= 3`, `>= 3`, `1..3`.
+/// Reads a bound: `3`, `<= 3`, `>= 3` or `1..3`.
 fn read_bound(item: &Item<'_>, unit: Unit) -> Option<Bound> {
     let values = match unit {
         Unit::Count => "whole numbers",
-        Unit::Span => "lengths of time with units",
-        Unit::Share => "shares with the sign %",
+        Unit::Span => "durations with units",
+        Unit::Share => "percentages, including the % sign",
     };
     let value = |text: &str| match unit {
         Unit::Count => text.trim().parse().ok(),

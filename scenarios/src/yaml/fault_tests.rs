@@ -1,4 +1,4 @@
-//! Every kind of fault in every spelling: what it says of itself, and that it survives printing.
+//! Tests every fault kind in every spelling: its description, and its round trip through a file.
 
 use models::time::Span;
 
@@ -46,7 +46,7 @@ fn read(lines: &[&str]) -> Result<Scenario, Vec<String>> {
     Scenario::parse("t.yaml", &file(lines)).map_err(errors)
 }
 
-/// What is written, and what it says of itself in the schedule.
+/// Fault entries and their descriptions in the schedule.
 const FAULTS: &[(&str, &str)] = &[
     ("fault: cut, from: london, to: frankfurt, mode: reset", "cut london -> frankfurt (answered by RST)"),
     ("fault: cut, from: k1, to: k3, direction: from", "cut k3 -> k1"),
@@ -119,7 +119,7 @@ const FAULTS: &[(&str, &str)] = &[
 ];
 
 #[test]
-fn every_fault_says_what_it_is_and_survives_printing() {
+fn every_fault_is_described_and_survives_printing() {
     let lines: Vec<String> = FAULTS.iter().map(|(line, _)| format!("at: 1s, for: 10s, {line}")).collect();
     let lines: Vec<&str> = lines.iter().map(String::as_str).collect();
     let scenario = read(&lines).unwrap_or_else(|errors| panic!("{}", errors.join("\n")));
@@ -130,7 +130,7 @@ fn every_fault_says_what_it_is_and_survives_printing() {
     assert_eq!(Scenario::parse("printed.yaml", &printed), Ok(scenario), "{printed}");
 }
 
-/// What is wrong, and what is said of it.
+/// Invalid entries and their error messages.
 const MISTAKES: &[(&str, &str)] = &[
     (
         "fault: cut, from: k1, ports: [9192]",
@@ -140,11 +140,11 @@ const MISTAKES: &[(&str, &str)] = &[
         "fault: cut, from: k1, mode: rest",
         "unknown value `rest`; did you mean `reset`?; valid: silent, reset, refuse, new-only",
     ),
-    ("fault: cut, from: k1, direction: from", "`from` turns a route round: name both ends"),
+    ("fault: cut, from: k1, direction: from", "`direction: from` reverses the route: name both ends"),
     ("fault: partition", "expected `groups`, or a `shape` (halves, one, majority"),
     ("fault: partition, groups: [[k1, k2]]", "expected two or more groups"),
     ("fault: partition, shape: bridge, hosts: [k1, k2]", "`bridge` needs 3 hosts or more to split; there are 2"),
-    ("fault: partition, shape: one, hosts: [host-of controller, k1]", "a shape splits hosts by name"),
+    ("fault: partition, shape: one, hosts: [host-of controller, k1]", "a shape needs host names"),
     ("fault: loss, from: k1", "field `percent` is missing"),
     ("fault: loss, from: k1, percent: 5%, delay: 3ms", "unknown field `delay`"),
     ("fault: reorder, from: k1, percent: 5%", "field `delay` is missing"),
@@ -153,7 +153,10 @@ const MISTAKES: &[(&str, &str)] = &[
     ("fault: slot, from: k1, min: 20ms, max: 10ms", "`max` is less than `min`"),
     ("fault: mtu-hole, from: k1, above: 1500B", "expected a size from 1B to 1499B"),
     ("fault: dns, host: app, name: k1, answer: k9", "unknown host `k9`"),
-    ("fault: dns, host: app, name: host-of controller, answer: error", "a name belongs to a host; a role has none"),
+    (
+        "fault: dns, host: app, name: host-of controller, answer: error",
+        "expected a host name; a role is not allowed here",
+    ),
     ("fault: gc, process: broker1, pause: 2s, period: 2s", "`pause` must be shorter than `period`"),
     (
         "fault: restart, process: broker1, grace: 9s, delay: 2s",
@@ -162,18 +165,18 @@ const MISTAKES: &[(&str, &str)] = &[
     ("fault: kill, process: broker1, signal: 15", "unknown value `15`"),
     ("fault: kill, process: broker1, restart_after: 5s", "`for` and `restart_after` mean the same"),
     ("fault: kill, process: {any: 5, of: [broker1, broker2]}", "expected a whole number from 1 to 2"),
-    ("fault: slow-disk, host: k1, write: 5ms", "writes end in the page cache and take no time"),
+    ("fault: slow-disk, host: k1, write: 5ms", "writes go to the page cache and take no time"),
     ("fault: slow-disk, host: k1", "field `latency` is missing; or give `read` and `sync`"),
-    ("fault: limit-disk, host: k1", "limits nothing"),
+    ("fault: limit-disk, host: k1", "no limit is set"),
     ("fault: fail-disk, host: k1, errno: ENOSPC, ops: [read]", "a read never fails with ENOSPC"),
-    ("fault: fail-disk, host: k1, percent: 5%", "writes into the page cache fail all or not at all"),
-    ("fault: fail-disk, host: k1, dir: /tmp/kafka-logs, errno: EROFS", "a single `dir` fails with EIO and as a whole"),
+    ("fault: fail-disk, host: k1, percent: 5%", "`percent` does not apply to writes"),
+    ("fault: fail-disk, host: k1, dir: /tmp/kafka-logs, errno: EROFS", "a `dir` always fails completely, with EIO"),
     (
         "fault: remove-controller, process: broker1",
-        "only a controller of a cluster in KRaft mode can get or lose a vote",
+        "only a KRaft controller can be added to or removed from the voters",
     ),
     ("after: wan, fault: pause, process: broker1", "give `at` or `after`, not both"),
-    ("fault: cut, from: {any: 1, of: [k1]}, to: {any: 1, of: [k2]}", "only one end of a route can be left to the seed"),
+    ("fault: cut, from: {any: 1, of: [k1]}, to: {any: 1, of: [k2]}", "only one end of a route can be chosen at random"),
 ];
 
 #[test]
@@ -219,28 +222,28 @@ fn faults_have_names_and_follow_one_another() {
                 "id: a, at: 1s, for: 1s, fault: pause, process: broker1",
                 "after: b, for: 1s, fault: pause, process: broker1",
             ],
-            "no fault further up has the id `b`",
+            "no earlier fault has the id `b`",
         ),
         (
             [
                 "id: a, at: 1s, for: 1s, fault: pause, process: broker1",
                 "id: a, at: 1s, for: 1s, fault: pause, process: broker1",
             ],
-            "the id `a` is taken already",
+            "the id `a` is already in use",
         ),
         (
             [
                 "id: a-1, at: 1s, for: 1s, fault: pause, process: broker1",
                 "id: a, at: 1s, for: 1s, fault: pause, process: brokers",
             ],
-            "the id `a-1` is taken already",
+            "the id `a-1` is already in use",
         ),
         (
             [
                 "at: 1s, for: 1s, fault: pause, process: broker1",
                 "after: {fault: a}, for: 1s, fault: pause, process: broker1",
             ],
-            "no fault further up has the id `a`",
+            "no earlier fault has the id `a`",
         ),
     ] {
         let errors = read(&lines).expect_err(expected);
@@ -249,7 +252,7 @@ fn faults_have_names_and_follow_one_another() {
 }
 
 #[test]
-fn what_is_left_to_the_seed_is_decided_in_the_schedule_and_differs_between_seeds() {
+fn random_choices_are_resolved_in_the_schedule_and_differ_between_seeds() {
     let scenario = read(&[
         "id: two, at: 1s, for: 10s, every: 5s, fault: kill, process: {any: 2, of: [broker1, broker2, broker3, broker4]}",
         "at: 1s, for: 10s, fault: stall-disk, host: {any: 1, of: london}",
@@ -270,7 +273,7 @@ fn what_is_left_to_the_seed_is_decided_in_the_schedule_and_differs_between_seeds
         let two: Vec<&String> = texts.iter().filter(|text| text.starts_with("two-")).collect();
         assert!(two.len() == 2 && two[0][5..] != two[1][5..], "two different ones: {texts:?}");
     }
-    // Taking one entry's neighbour away does not change what it draws.
+    // Removing other entries does not change an entry's random choice.
     let mut fewer = scenario.clone();
     fewer.faults.truncate(2);
     let disk = |scenario: &Scenario| {

@@ -1,5 +1,5 @@
-//! `schedule:` and `rollback:`. [`entry`] reads one fault, [`given`] the kinds of fields that a fault has, [`targets`] everything
-//! that names processes and hosts.
+//! Parser for `schedule:` and `rollback:`. [`entry`] reads one fault, [`given`] its parameters, and [`targets`] its
+//! processes and hosts.
 
 mod entry;
 mod given;
@@ -17,14 +17,15 @@ use crate::scenario::{Rollback, Scenario};
 use crate::schedule::Planned;
 use crate::units;
 
-/// Most faults of a schedule.
+/// Maximum number of faults in a schedule.
 const MAX_FAULTS: u32 = 10_000;
 
-/// What selectors can name.
+/// Resolves the names that selectors can use.
 pub(super) struct Targets<'a> {
     scenario: &'a Scenario,
     deployment: Deployment,
-    /// There are several clusters, and none of them is meant: a process is named in full, and a role is nobody's.
+    /// Whether there are several clusters and none is selected. Processes then need their full names, and roles are
+    /// ambiguous.
     of_all: bool,
 }
 
@@ -50,7 +51,7 @@ impl<'a> Targets<'a> {
         (faults, chaos)
     }
 
-    /// One entry that stands alone.
+    /// Reads a single fault entry.
     pub(super) fn fault(&self, item: &Item<'_>) -> Vec<Planned> {
         let mut entries = Entries::default();
         self.read_entry(item, &mut entries);
@@ -118,7 +119,7 @@ impl<'a> Targets<'a> {
     }
 }
 
-/// Kinds that are not named have weight 0.
+/// Reads fault weights. Kinds that are not listed have weight 0.
 fn read_weights(item: &Item<'_>) -> Weights {
     let mut fields = item.fields();
     let mut weight = |kind: &ChaosKind| {

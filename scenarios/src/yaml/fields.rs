@@ -1,7 +1,7 @@
-//! Reading trees: typed fields, and errors that say where, what would be valid, and which valid word is nearest.
+//! Typed access to YAML trees, with errors that give the position, the valid values and the closest match.
 //!
-//! A reader that finds an error reports it and goes on with a stand-in, so that one pass finds all errors. Stand-ins never
-//! leave the crate: any error makes the parse fail.
+//! After an error, a reader continues with a placeholder, so that one pass finds all errors. Placeholders never leave
+//! the crate, since any error fails the parse.
 
 use std::cell::RefCell;
 use std::ops::RangeInclusive;
@@ -56,7 +56,7 @@ pub struct Item<'a> {
 }
 
 impl<'a> Item<'a> {
-    /// Reports what is wrong with it, and what would be valid.
+    /// Reports an error at this value.
     pub fn error(&self, message: impl Into<String>) {
         self.report.error(self.node.at, &self.path, message);
     }
@@ -70,7 +70,7 @@ impl<'a> Item<'a> {
         }
     }
 
-    /// The text of a single value; `None`, reported, for anything else.
+    /// Returns the text of a scalar. Anything else is reported as an error.
     pub fn text(&self, expected: &str) -> Option<&'a str> {
         match &self.node.value {
             Value::Scalar(text) if !text.is_empty() => Some(text),
@@ -81,7 +81,7 @@ impl<'a> Item<'a> {
         }
     }
 
-    /// A value that `parse` accepts; `expected` says which.
+    /// Parses a scalar with `parse`. `expected` describes valid values for the error message.
     pub fn parsed<T>(&self, expected: &str, parse: impl FnOnce(&str) -> Option<T>) -> Option<T> {
         let value = parse(self.text(expected)?);
         if value.is_none() {
@@ -90,7 +90,7 @@ impl<'a> Item<'a> {
         value
     }
 
-    /// A length of time with its unit.
+    /// Reads a duration with its unit.
     pub fn span(&self) -> Option<Span> {
         self.parsed(units::expected_span(self.text(units::SPAN)?), units::parse_span)
     }
@@ -105,7 +105,7 @@ impl<'a> Item<'a> {
         Some(span)
     }
 
-    /// A span after which something happens again. Below a millisecond a run would do little else.
+    /// Reads a repeat interval of at least 1 ms. Anything shorter would dominate the run.
     pub fn interval(&self) -> Option<Span> {
         let span = self.span()?;
         if span < Span::from_ms(1) {
@@ -138,7 +138,7 @@ impl<'a> Item<'a> {
         })
     }
 
-    /// One of some words.
+    /// Reads one of the given keywords.
     pub fn choice<T: Copy>(&self, words: &[(&str, T)]) -> Option<T> {
         let names: Vec<&str> = words.iter().map(|(word, _)| *word).collect();
         let text = self.text(&format!("one of {}", names.join(", ")))?;
@@ -162,7 +162,7 @@ impl<'a> Item<'a> {
         }
     }
 
-    /// The entries of a map whose keys are names given by the file.
+    /// Returns the entries of a map with user-defined keys.
     pub fn entries(&self, of: &str) -> Vec<(&'a Key, Item<'a>)> {
         let Value::Map(entries) = &self.node.value else {
             self.wrong(&format!("a map of {of}"));
@@ -190,14 +190,14 @@ impl<'a> Item<'a> {
     fn report_twice(&self, entries: &[(Key, Node)]) {
         for (index, (key, _)) in entries.iter().enumerate() {
             if let Some((first, _)) = entries[..index].iter().find(|(earlier, _)| earlier.name == key.name) {
-                let message = format!("given twice; the first time on line {}", first.at.line);
+                let message = format!("given twice; first on line {}", first.at.line);
                 self.report.error(key.at, &join(&self.path, &key.name), message);
             }
         }
     }
 }
 
-/// The fields of a map. Every name that is asked for is a valid one; [`Fields::finish`] reports the others.
+/// The fields of a map. Every name that is looked up counts as valid; [`Fields::finish`] reports the others.
 pub struct Fields<'a> {
     item: Item<'a>,
     entries: &'a [(Key, Node)],
@@ -205,14 +205,14 @@ pub struct Fields<'a> {
 }
 
 impl<'a> Fields<'a> {
-    /// A field that may be missing.
+    /// Returns an optional field.
     pub fn optional(&mut self, name: &'static str) -> Option<Item<'a>> {
         self.known.push(name);
         let (_, node) = self.entries.iter().find(|(key, _)| key.name == name)?;
         Some(Item { node, path: join(&self.item.path, name), report: self.item.report })
     }
 
-    /// A field that must be there.
+    /// Returns a required field, reporting an error if it is missing.
     pub fn required(&mut self, name: &'static str) -> Option<Item<'a>> {
         let found = self.optional(name);
         if found.is_none() {
@@ -221,25 +221,25 @@ impl<'a> Fields<'a> {
         found
     }
 
-    /// Reports a field that is not there.
+    /// Reports a missing field.
     pub fn missing(&self, name: &str) {
-        // A map that is no map has been reported already.
+        // A value that is not a map has already been reported.
         if matches!(self.item.node.value, Value::Map(_)) {
             self.item.error(format!("field `{name}` is missing"));
         }
     }
 
-    /// A length of time that may be missing.
+    /// Reads an optional duration.
     pub fn span(&mut self, name: &'static str, default: Span) -> Span {
         self.optional(name).and_then(|item| item.span()).unwrap_or(default)
     }
 
-    /// A share that may be missing; then it is nothing.
+    /// Reads an optional share, which defaults to 0%.
     pub fn share(&mut self, name: &'static str) -> Share {
         self.optional(name).and_then(|item| item.share()).unwrap_or(Share::NONE)
     }
 
-    /// A length of time that must be there.
+    /// Reads a required duration.
     pub fn required_span(&mut self, name: &'static str) -> Span {
         self.required(name).and_then(|item| item.span()).unwrap_or_default()
     }
@@ -249,7 +249,7 @@ impl<'a> Fields<'a> {
         &self.item
     }
 
-    /// Reports every field that nobody asked for.
+    /// Reports every field that was not looked up.
     pub fn finish(self) {
         for (key, _) in self.entries {
             if !self.known.contains(&key.name.as_str()) {
@@ -265,7 +265,7 @@ pub(super) fn join(path: &str, name: &str) -> String {
     if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") }
 }
 
-/// How an unknown word is reported, with the nearest of the valid ones and, if they are few, all of them.
+/// Formats the error for an unknown word, with the closest match and, if there are few, all valid words.
 pub fn unknown(what: &str, word: &str, valid: &[&str]) -> String {
     let all = match valid.len() {
         0 => "; there is none".to_owned(),

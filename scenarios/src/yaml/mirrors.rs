@@ -1,4 +1,4 @@
-//! `mirrors:`.
+//! Parser for the `mirrors:` section.
 
 use models::id::{ClusterId, Topic};
 use models::kafka::connect::{MOST_PARTITIONS, MirrorConfig};
@@ -9,9 +9,9 @@ use super::fields::{Item, unknown};
 use crate::mirror::{LagBound, Mirror};
 use crate::scenario::Scenario;
 
-/// When workers begin.
+/// Values of `begins`, and whether each means standby.
 pub(in crate::yaml) const BEGINNINGS: &[(&str, bool)] = &[("at-once", false), ("by-hand", true)];
-/// Most workers of a flow.
+/// Maximum number of workers per flow.
 const MAX_WORKERS: usize = 100;
 
 /// All flows between the clusters of `scenario`.
@@ -21,7 +21,7 @@ pub(super) fn read(item: &Item<'_>, scenario: &Scenario) -> Vec<Mirror> {
         let Some(mirror) = read_one(&item, scenario) else { continue };
         if mirrors.iter().any(|other| (other.from, other.to) == (mirror.from, mirror.to)) {
             let name = scenario.name_of_mirror(&mirror);
-            item.error(format!("there is a mirror {name} already; name the hosts of all its workers in one"));
+            item.error(format!("the mirror {name} is already defined; list all its worker hosts in one entry"));
         }
         mirrors.push(mirror);
     }
@@ -64,7 +64,7 @@ fn cluster(item: &Item<'_>, scenario: &Scenario) -> Option<ClusterId> {
     if found.is_none() {
         let names: Vec<&str> = scenario.cluster_ids().filter_map(|id| scenario.name_of_cluster(id)).collect();
         item.error(match names.iter().all(|name| name.is_empty()) {
-            true => "a mirror needs two clusters with names, under `clusters`".to_owned(),
+            true => "a mirror needs two named clusters under `clusters`".to_owned(),
             false => unknown("cluster", name, &names),
         });
     }
@@ -72,7 +72,7 @@ fn cluster(item: &Item<'_>, scenario: &Scenario) -> Option<ClusterId> {
 }
 
 fn read_release(item: &Item<'_>) -> Option<KraftRelease> {
-    let text = item.text("a release of Kafka")?;
+    let text = item.text("a Kafka version")?;
     KraftRelease::parse(text).map_err(|expected| item.error(format!("`{text}` is not valid; expected {expected}"))).ok()
 }
 
@@ -87,7 +87,7 @@ fn read_lag(item: &Item<'_>) -> LagBound {
     LagBound { records, time }
 }
 
-/// What could never work is refused.
+/// Rejects mirrors that could never work.
 fn check(item: &Item<'_>, scenario: &Scenario, mirror: &Mirror) {
     if mirror.from == mirror.to {
         return item.error("`from` and `to` are the same cluster");
@@ -104,7 +104,7 @@ fn check(item: &Item<'_>, scenario: &Scenario, mirror: &Mirror) {
     }
     let partitions = u32::from(source.workload.topics) * u32::from(source.workload.partitions);
     if partitions > MOST_PARTITIONS {
-        item.error(format!("{partitions} partitions are mirrored; at most {MOST_PARTITIONS} can be"));
+        item.error(format!("{partitions} partitions are mirrored; the limit is {MOST_PARTITIONS}"));
     }
     if scenario.mirrored(mirror).0.is_empty() {
         item.error(
@@ -114,7 +114,8 @@ fn check(item: &Item<'_>, scenario: &Scenario, mirror: &Mirror) {
     let (here, there) = (source.workload.partitions, target.workload.partitions);
     if mirror.keeps_names() && target.workload.topics > 0 && there < here {
         item.error(format!(
-            "with IdentityReplicationPolicy topics of {here} partitions are copied into those of cluster {}, which have {there}",
+            "with IdentityReplicationPolicy, topics with {here} partitions cannot be mirrored into those of \
+             cluster {}, which have {there}",
             target.cluster_name
         ));
     }
@@ -129,7 +130,8 @@ fn check(item: &Item<'_>, scenario: &Scenario, mirror: &Mirror) {
     }
     if let Some(least) = scenario.unreachable_min_isr(mirror) {
         item.error(format!(
-            "`replication.factor` is {factor}, and `min.insync.replicas` of cluster {} is {least}: before Kafka 3.7 nothing could be written",
+            "`replication.factor` is {factor}, and `min.insync.replicas` of cluster {} is {least}: before Kafka \
+             3.7, every write would fail",
             target.cluster_name
         ));
     }

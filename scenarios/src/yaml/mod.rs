@@ -1,7 +1,7 @@
-//! Scenario files. `node` turns text into a tree with positions, `fields` reads trees and collects errors, the other
-//! modules read one part of a scenario each, `write` prints it.
+//! Scenario files. `node` parses text into a tree with positions, `fields` reads trees and collects errors, `write`
+//! prints a scenario, and the other modules each read one section.
 //!
-//! [`read`] is for other files that people write by hand: their errors are as good.
+//! [`read`] gives other hand-written files the same error reporting.
 
 pub(crate) mod base;
 mod cluster;
@@ -31,15 +31,16 @@ pub(crate) use root::parse;
 pub use write::scalar;
 pub(crate) use write::{faults as written, write};
 
-/// Reads one entry of `schedule.faults` for a scenario that is there already. Of an error only field and message mean something.
+/// Parses one entry of `schedule.faults` for an existing scenario. Only the field and message of an error are
+/// meaningful.
 pub(crate) fn read_fault(scenario: &Scenario, text: &str) -> Result<Vec<Planned>, Vec<ScenarioError>> {
     read("fault", "fault", text, |item| faults::Targets::new(scenario).fault(item))
 }
 
-/// Reads a file that holds one `what`, such as `scenario`. `item` reads the whole of it and reports what is wrong.
+/// Parses a file that holds one `what`, such as `scenario`. `item` reads the root value and reports errors.
 ///
 /// # Errors
-/// Everything that was reported, in the order of the lines.
+/// Returns all reported errors, in line order.
 pub fn read<T>(
     what: &str,
     file_name: &str,
@@ -66,10 +67,10 @@ fn read_tree<T>(
     if report.is_clean() { Ok(value) } else { Err(report.into_errors()) }
 }
 
-/// One thing that is wrong with a scenario file.
+/// An error in a scenario file.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ScenarioError {
-    /// The file, as it was named.
+    /// The file name as given.
     pub file: String,
     /// Line, from 1.
     pub line: usize,
@@ -77,7 +78,7 @@ pub struct ScenarioError {
     pub column: usize,
     /// The field, such as `topology.hosts.zk1.site`; empty for the file as a whole.
     pub field: String,
-    /// What is wrong, what would be valid, and the nearest valid word.
+    /// The problem, the valid values, and the closest match.
     pub message: String,
 }
 

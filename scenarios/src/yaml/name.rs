@@ -4,12 +4,12 @@ use std::path::Path;
 
 use super::fields::Item;
 
-/// What a name consists of, for messages.
+/// Expected format of a name, for error messages.
 const EXPECTED: &str = "a name of lower-case letters, digits and `-`";
-/// The longest name of a scenario, in bytes.
+/// Maximum length of a scenario name, in bytes.
 const LONGEST: usize = 100;
 
-/// Whether a word may be a name.
+/// Returns whether a word is a valid name.
 pub(super) fn is_name(word: &str) -> bool {
     word.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-')
 }
@@ -19,8 +19,8 @@ pub(super) fn read(item: &Item<'_>) -> Option<String> {
     item.parsed(EXPECTED, |text| (text.len() <= LONGEST && is_name(text)).then(|| text.to_owned()))
 }
 
-/// The name of a scenario that is kept in a file of this name and has none of its own: `conf/My_Cluster 2.yaml` holds `my-cluster-2`.
-/// `None` where nothing of the file's name can stand in one.
+/// Derives a scenario name from a file name: `conf/My_Cluster 2.yaml` becomes `my-cluster-2`. Returns `None` if the
+/// file name has no usable characters.
 pub fn of_file(file: &str) -> Option<String> {
     let stem = Path::new(file).file_stem()?.to_str()?.to_ascii_lowercase();
     let words = stem.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
@@ -30,7 +30,7 @@ pub fn of_file(file: &str) -> Option<String> {
 }
 
 #[test]
-fn a_scenario_is_called_as_its_file() {
+fn a_scenario_is_named_after_its_file() {
     for (file, name) in [
         ("conf/My_Cluster 2.yaml", Some("my-cluster-2")),
         ("stretch.v2.yaml", Some("stretch-v2")),

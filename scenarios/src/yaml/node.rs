@@ -1,43 +1,43 @@
-//! YAML as a tree in which everything has a position. Scalars stay text: what they mean is for the field to say.
+//! YAML as a tree of nodes with source positions. Scalars stay text; each field interprets its own.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use saphyr_parser::{Event, Parser, Span};
 
-/// Deepest nesting; scenario files need six.
+/// Maximum nesting depth; scenario files need six levels.
 const MAX_DEPTH: usize = 32;
-/// Most nodes of a file.
+/// Maximum number of nodes in a file.
 const MAX_NODES: usize = 200_000;
 
-/// Most tabs after colons; each costs another look at the file.
+/// Maximum number of repairs, such as tabs after colons. Each needs another parse of the file.
 const MAX_TABS: usize = 1_000;
-/// What the parser says of such a tab.
+/// The parser's error for a tab after a colon.
 const TAB: &str = "':' must be followed by a valid YAML whitespace";
 
-/// What the parser says of a bracket that closes a list on the column of its key.
+/// The parser's error for a closing bracket in the same column as its key.
 const INDENTATION: &str = "invalid indentation";
-/// The same of a text in quotes that goes on there.
+/// The parser's error for a quoted scalar that continues in that column.
 const QUOTED: &str = "invalid indentation in quoted scalar";
-/// How far such a bracket is moved: further than any key stands.
+/// Indentation added to such a bracket; more than any key has.
 const ROOM: usize = 100;
 
-/// The blank at which no line is broken.
+/// The non-breaking space.
 const NO_BREAK: char = '\u{a0}';
 
 /// A node of the tree.
 #[derive(Clone, Debug)]
 pub struct Node {
-    /// Where it begins.
+    /// Its start position.
     pub at: Position,
-    /// What it is.
+    /// Its value.
     pub value: Value,
 }
 
-/// What a node holds.
+/// The value of a node.
 #[derive(Clone, Debug)]
 pub enum Value {
-    /// A word, a number, a text; empty for nothing.
+    /// A scalar; empty for null.
     Scalar(String),
     /// `[a, b]`.
     List(Vec<Node>),
@@ -48,9 +48,9 @@ pub enum Value {
 /// A key of a map.
 #[derive(Clone, Debug)]
 pub struct Key {
-    /// Where it begins.
+    /// Its start position.
     pub at: Position,
-    /// The word.
+    /// Its text.
     pub name: String,
 }
 
@@ -70,7 +70,7 @@ impl From<Span> for Position {
 }
 
 impl Node {
-    /// What kind of node it is, for messages.
+    /// Describes the node's type, for error messages.
     pub fn kind(&self) -> &'static str {
         match &self.value {
             Value::Scalar(text) if text.is_empty() => "nothing",
@@ -80,32 +80,32 @@ impl Node {
         }
     }
 
-    /// The entries of a map; none if it is none.
+    /// Returns the entries of a map; empty for other nodes.
     pub fn entries(&self) -> &[(Key, Node)] {
         if let Value::Map(entries) = &self.value { entries } else { &[] }
     }
 
-    /// The items of a list; none if it is none.
+    /// Returns the items of a list; empty for other nodes.
     pub fn items(&self) -> &[Node] {
         if let Value::List(items) = &self.value { items } else { &[] }
     }
 
-    /// What a map holds under a key.
+    /// Looks up a key in a map.
     pub fn get(&self, name: &str) -> Option<&Self> {
         self.entries().iter().find(|(key, _)| key.name == name).map(|(_, node)| node)
     }
 
-    /// A single value's text.
+    /// Returns the text of a scalar.
     pub fn scalar(&self) -> Option<&str> {
         if let Value::Scalar(text) = &self.value { Some(text) } else { None }
     }
 
-    /// The text that a map holds under a key.
+    /// Looks up a scalar in a map.
     pub fn text(&self, name: &str) -> Option<&str> {
         self.get(name).and_then(Self::scalar)
     }
 
-    /// All single values in it.
+    /// Collects all scalar values in this subtree.
     pub fn scalars<'a>(&'a self, into: &mut Vec<&'a str>) {
         match &self.value {
             Value::Scalar(text) => into.push(text),
@@ -114,7 +114,7 @@ impl Node {
         }
     }
 
-    /// How many values it is made of.
+    /// Returns the number of nodes in this subtree.
     fn size(&self) -> usize {
         1 + match &self.value {
             Value::Scalar(_) => 0,
@@ -124,10 +124,10 @@ impl Node {
     }
 }
 
-/// What stops the reading of a file.
+/// An error that stops parsing: its position and message.
 pub(crate) type SyntaxError = (Position, String);
 
-/// Reads the one document of `text`, which holds `what`, such as `scenario`.
+/// Parses the single document in `text`. `what` names its content for error messages, such as `scenario`.
 pub(super) fn read(text: &str, what: &str) -> Result<Node, SyntaxError> {
     let Builder { documents, second, .. } = build(text)?;
     if let Some(at) = second {
@@ -137,7 +137,7 @@ pub(super) fn read(text: &str, what: &str) -> Result<Node, SyntaxError> {
     documents.into_iter().next().ok_or_else(missing)
 }
 
-/// Reads all documents of a file of another tool. Of a key that stands twice the last one counts, as for those of them that allow it.
+/// Parses all documents in another tool's file. For duplicate keys the last one wins, as in the tools that allow them.
 pub(crate) fn documents(text: &str) -> Result<Vec<Node>, SyntaxError> {
     let mut documents = build(text)?.documents;
     documents.iter_mut().for_each(keep_last_keys);
@@ -174,7 +174,7 @@ fn build(text: &str) -> Result<Builder, SyntaxError> {
                 Some(better) => text = Cow::Owned(better),
                 None => return Err((at, message)),
             },
-            // Texts that were copied from a page have blanks that are none for YAML.
+            // Text copied from a web page may contain non-breaking spaces, which are not whitespace in YAML.
             Err(_) if text.contains(NO_BREAK) => text = Cow::Owned(text.replace(NO_BREAK, " ")),
             built => return built,
         }
@@ -182,8 +182,8 @@ fn build(text: &str) -> Result<Builder, SyntaxError> {
     build_as_it_is(&text)
 }
 
-/// The parser refuses a tab between a colon and a word, which YAML allows: the text with blanks in place of the tabs before
-/// `at`, which moves nothing.
+/// Replaces the tabs before `at` with spaces, which preserves positions. YAML allows a tab after a colon, but the
+/// parser rejects it.
 fn without_tab_before(text: &str, at: Position) -> Option<String> {
     let start: usize = text.split_inclusive('\n').take(at.line - 1).map(str::len).sum();
     let column = text[start..].char_indices().nth(at.column - 1).map(|(column, _)| start + column)?;
@@ -191,7 +191,7 @@ fn without_tab_before(text: &str, at: Position) -> Option<String> {
     (before.len() < column).then(|| format!("{before}{}{}", " ".repeat(column - before.len()), &text[column..]))
 }
 
-/// The text with a bracket moved to the right that begins the line `at`. YAML asks for that, and hardly any reader does.
+/// Indents a closing bracket at the start of line `at`. YAML requires that indentation, but few parsers enforce it.
 fn with_room_before(text: &str, at: Position) -> Option<String> {
     let start: usize = text.split_inclusive('\n').take(at.line - 1).map(str::len).sum();
     let line = text[start..].lines().next()?;
@@ -200,7 +200,7 @@ fn with_room_before(text: &str, at: Position) -> Option<String> {
     closes.then(|| format!("{}{}{}", &text[..start], " ".repeat(ROOM), &text[start..]))
 }
 
-/// The same of the bracket that closes JSON in the single quotes which begin on the line `at`, as annotations of Kubernetes have it.
+/// Does the same for the bracket that closes single-quoted JSON starting on line `at`, as in Kubernetes annotations.
 fn with_room_in_quotes(text: &str, at: Position) -> Option<String> {
     let closing = text.lines().skip(at.line).position(|line| line.contains('\''))?;
     with_room_before(text, Position { line: at.line + closing + 1, column: 1 })
@@ -219,21 +219,21 @@ fn build_as_it_is(text: &str) -> Result<Builder, SyntaxError> {
     Ok(builder)
 }
 
-/// Puts events together. Containers that are still open stand on a stack.
+/// Builds trees from parser events, with a stack of open containers.
 #[derive(Default)]
 struct Builder {
     open: Vec<Open>,
     documents: Vec<Node>,
-    /// Where a second document begins.
+    /// Start of the second document, if any.
     second: Option<Position>,
     nodes: usize,
-    /// What `*name` stands for, by the parser's number of `&name`.
+    /// Anchored nodes, by the parser's anchor id.
     anchors: BTreeMap<usize, Node>,
 }
 
 struct Open {
     at: Position,
-    /// 0 is none.
+    /// Anchor id; 0 means none.
     anchor: usize,
     items: Items,
 }
@@ -247,7 +247,7 @@ impl Builder {
     fn take(&mut self, event: Event<'_>, at: Position) -> Result<(), SyntaxError> {
         match event {
             Event::Scalar(text, style, anchor, _) => {
-                // An unquoted null is nothing, as an absent value is.
+                // An unquoted null is empty, like an absent value.
                 let plain = style == saphyr_parser::ScalarStyle::Plain;
                 let text = if plain && matches!(&*text, "~" | "null") { String::new() } else { text.into_owned() };
                 self.finish(Node { at, value: Value::Scalar(text) }, anchor)
@@ -257,9 +257,9 @@ impl Builder {
             Event::SequenceEnd | Event::MappingEnd => self.close(),
             Event::Alias(anchor) => {
                 let Some(node) = self.anchors.get(&anchor).cloned() else {
-                    return Err((at, "the alias stands inside of what it names".to_owned()));
+                    return Err((at, "an alias cannot be used inside its own anchor".to_owned()));
                 };
-                // Aliases of aliases grow without bound, so the copies count.
+                // Nested aliases grow exponentially, so copies count towards the limit.
                 self.nodes += node.size();
                 self.place(Node { at, ..node })
             }
@@ -318,7 +318,7 @@ impl Builder {
     }
 }
 
-/// Carries out the merge key: `<<: *defaults` adds the entries of another map, or of several, that the map has not itself.
+/// Applies merge keys: `<<: *defaults` adds the entries of one or more maps, unless the key is already present.
 fn merge(entries: Vec<(Key, Node)>) -> Vec<(Key, Node)> {
     let (merged, mut own): (Vec<_>, Vec<_>) = entries.into_iter().partition(|(key, _)| key.name == "<<");
     for (_, node) in merged {

@@ -69,10 +69,10 @@ workload: {{topics: 1, partitions: 1, replication_factor: 1, records_per_second:
     assert_eq!(quorum.initial, Some(vec![BrokerId(12)]));
     assert_eq!(Scenario::parse("again.yaml", &scenario.to_yaml()).as_ref(), Ok(&scenario));
     let table = [
-        ("3.8", "[11, 12]", "the voters of Kafka 3.8.1 never change"),
+        ("3.8", "[11, 12]", "Kafka 3.8.1 has no dynamic quorum"),
         ("4.1", "[11, 13]", "there is no controller 13; valid: 11, 12"),
         ("4.1", "[11, 11]", "controller 11 is listed twice"),
-        ("4.1", "[]", "somebody has to vote"),
+        ("4.1", "[]", "the quorum needs a voter"),
     ];
     for (version, initial, expected) in table {
         let error = read(version, initial).expect_err(initial);
@@ -94,7 +94,7 @@ fn every_line_of_releases_survives_printing() {
 }
 
 #[test]
-fn a_version_or_a_protocol_that_cannot_be_is_refused() {
+fn an_unsupported_version_or_protocol_is_refused() {
     let refused = |versions, options| read(versions, options).expect_err("refused");
     for (versions, field, known) in [
         (
@@ -110,6 +110,6 @@ fn a_version_or_a_protocol_that_cannot_be_is_refused() {
     ] {
         assert_eq!(refused(versions, ""), format!("test.yaml:{field} is not valid; expected `fixed`, or {known}"));
     }
-    let newer = "`inter.broker.protocol.version` is `2.5`, but Kafka 2.4.1 speaks none newer than 2.4";
+    let newer = "`inter.broker.protocol.version` is `2.5`, but Kafka 2.4.1 supports at most 2.4";
     assert!(refused(["fixed", "2.4"], "inter.broker.protocol.version: 2.5").ends_with(newer));
 }

@@ -1,4 +1,4 @@
-//! The scenario as a whole.
+//! Parser for the top level of a scenario file.
 
 use models::id::HostId;
 use models::time::Span;
@@ -13,9 +13,9 @@ use crate::scenario::{Demonstration, Phases, Restart, Rollback, Scenario, Tcp};
 use crate::topology::Topology;
 use crate::{NotSimulated, units};
 
-/// Most processes of a scenario.
+/// Maximum number of processes in a scenario.
 const MAX_PROCESSES: usize = 10_000;
-/// The longest phase: a month of virtual time.
+/// Maximum length of a phase: a month of virtual time.
 const MAX_PHASE: Span = Span::from_secs(31 * 24 * 3600);
 
 pub(crate) fn parse(file_name: &str, text: &str, find: Find<'_>) -> Result<Scenario, Vec<ScenarioError>> {
@@ -76,7 +76,7 @@ fn read(item: &Item<'_>, file_name: &str) -> Scenario {
     let processes =
         clusters::processes(&scenario.cluster, &scenario.workload) + others.sum::<usize>() + workers.sum::<usize>();
     if processes > MAX_PROCESSES {
-        item.error(format!("{processes} processes; at most {MAX_PROCESSES} are possible"));
+        item.error(format!("{processes} processes; the limit is {MAX_PROCESSES}"));
         return scenario;
     }
     let targets = Targets::new(&scenario);
@@ -139,7 +139,7 @@ fn read_monitoring(item: &Item<'_>, topology: &Topology) -> Monitoring {
         let hosts: Vec<_> = hosts.list().iter().filter_map(|host| cluster::host_of(host, topology)).collect();
         let site = |host: &HostId| topology.hosts[usize::from(host.0)].site;
         if hosts.iter().enumerate().any(|(index, host)| hosts[..index].iter().any(|other| site(other) == site(host))) {
-            item.error("two monitors stand in the same site");
+            item.error("a site can have only one monitor");
         }
         hosts
     });
@@ -192,7 +192,7 @@ fn read_phases(item: &Item<'_>) -> Phases {
         }
     }
     if phases.quiet_limit.is_some_and(|limit| limit < phases.quiet_hold || limit > MAX_PHASE) {
-        item.error(format!("`quiet_limit` must be from `quiet_hold` to {}", units::show_span(MAX_PHASE)));
+        item.error(format!("`quiet_limit` must be between `quiet_hold` and {}", units::show_span(MAX_PHASE)));
     }
     fields.finish();
     phases

@@ -1,4 +1,4 @@
-//! A valid file, and what is said when one thing in it is changed.
+//! A valid file, and the errors that single changes to it cause.
 
 use models::random::{Purpose, Random};
 use models::time::Span;
@@ -157,7 +157,7 @@ fn check(from: &str, to: &str, expected: &[&str]) {
     assert_eq!(found, expected, "after changing `{from}` to `{to}`");
 }
 
-/// What is changed, into what, and one of the errors that follow.
+/// Text to replace, its replacement, and one of the resulting errors.
 const CHANGES: &[(&str, &str, &str)] = &[
     (
         "delay: 15ms",
@@ -197,7 +197,7 @@ const CHANGES: &[(&str, &str, &str)] = &[
     (
         "1: kafka1",
         "one: kafka1",
-        "22:7: cluster.kafka.brokers.one: `one` is no id; expected a whole number from 0 to 32767",
+        "22:7: cluster.kafka.brokers.one: `one` is not a valid id; expected a whole number from 0 to 32767",
     ),
     (
         "version: 3.6.2",
@@ -257,7 +257,7 @@ const CHANGES: &[(&str, &str, &str)] = &[
     (
         "loss: 5%",
         "loss: 0.05",
-        "41:72: schedule.faults[3].loss: `0.05` is not valid; expected a share from 0% to 100%, with the sign %",
+        "41:72: schedule.faults[3].loss: `0.05` is not valid; expected a percentage from 0% to 100%, including the % sign",
     ),
     (
         "wan-cut: 2",
@@ -272,7 +272,7 @@ const CHANGES: &[(&str, &str, &str)] = &[
     (
         "permitted_losses: 0",
         "known_breaches: [J-LOST-WRITE, J-UNSEEN, J-LOST-WRITE]",
-        "58:44: expect.known_breaches[2]: J-LOST-WRITE is named twice",
+        "58:44: expect.known_breaches[2]: J-LOST-WRITE is listed twice",
     ),
     (
         "controller_changes: \"<= 3\"",
@@ -282,17 +282,17 @@ const CHANGES: &[(&str, &str, &str)] = &[
     (
         "10s..30s",
         "10..30",
-        "62:19: expect.longest_outage: `10..30` is not valid; expected a bound `X`, `<= X`, `>= X` or `X..Y` with lengths of time with units",
+        "62:19: expect.longest_outage: `10..30` is not valid; expected a bound `X`, `<= X`, `>= X` or `X..Y` with durations with units",
     ),
     (
         "offline: 0, from",
         "offline: 0, brokers: 2, from",
-        "66:7: expect.checks[1]: a check has one measure, such as `availability: \">= 99.9%\"`, and 2 stand here",
+        "66:7: expect.checks[1]: a check needs exactly one measure, such as `availability: \">= 99.9%\"`; found 2",
     ),
     (
         "failover_time: \"<= 30s\"}",
         "failover_time: \"<= 30s\", for: 2m}",
-        "69:7: expect.checks[4]: `failover_time` is one value for the whole run: it has no `at`, `from`, `until`, `over` and `for`",
+        "69:7: expect.checks[4]: `failover_time` is one value for the whole run; remove `at`, `from`, `until`, `over` and `for`",
     ),
     ("until: 50s", "until: 5s", "66:7: expect.checks[1]: `until` comes before `from`"),
     (
@@ -303,9 +303,9 @@ const CHANGES: &[(&str, &str, &str)] = &[
     (
         "between: [london, frankfurt]}\n    - {at: 10s, for: 5s",
         "between: [kafka1, kafka1]}\n    - {at: 10s, for: 5s",
-        "38:7: schedule.faults[0]: joins no two different hosts",
+        "38:7: schedule.faults[0]: the route must connect two different hosts",
     ),
-    ("kafka2: {site", "kafka1: {site", "7:5: topology.hosts.kafka1: given twice; the first time on line 6"),
+    ("kafka2: {site", "kafka1: {site", "7:5: topology.hosts.kafka1: given twice; first on line 6"),
     (
         "restart: never",
         "restart: sometimes",
@@ -343,12 +343,12 @@ fn a_hosts_kernel_settings_are_its_own_and_survive_being_written() {
         scenario.topology.hosts[usize::from(id.0)].tcp.clone()
     };
     let expected = Tcp { rto_max: Span::from_secs(1), syn_retries: 3, ..Tcp::default() };
-    assert_eq!(host(&scenario, "kafka2"), Some(expected), "what is not said is Linux's, not the scenario's");
-    assert_eq!((host(&scenario, "kafka1"), &scenario.tcp), (None, &plain.tcp), "nobody else has them");
+    assert_eq!(host(&scenario, "kafka2"), Some(expected), "unset values use Linux's defaults, not the scenario's");
+    assert_eq!((host(&scenario, "kafka1"), &scenario.tcp), (None, &plain.tcp), "other hosts are unaffected");
     let written = Scenario::parse("t.yaml", &scenario.to_yaml()).unwrap_or_else(|errors| panic!("{errors:?}"));
     assert_eq!(written, scenario);
     let default = own("rto_max: 120s").expect("it is valid");
-    assert_eq!(host(&default, "kafka2"), Some(Tcp::default()), "settings that say nothing new override the scenario's");
+    assert_eq!(host(&default, "kafka2"), Some(Tcp::default()), "default values also override the scenario's");
     assert_eq!(Scenario::parse("t.yaml", &default.to_yaml()).ok(), Some(default));
     let wrong = own("retries: 3").expect_err("there is no such setting");
     assert!(wrong.contains("topology.hosts.kafka2.tcp.retries: unknown field `retries`"), "{wrong}");
@@ -433,7 +433,7 @@ fn damaged_files_are_never_a_panic() {
             Err(errors) => assert!(!errors.is_empty()),
         }
     }
-    // The damage must not be so great that only the YAML parser is tried.
+    // The damage must be small enough that some files get past the YAML parser.
     assert!(accepted > 100, "{accepted}");
 }
 
@@ -442,12 +442,12 @@ fn a_defect_of_the_other_system_is_refused() {
     let wrong = VALID.replace("[lost-registration]", "[commit-before-up-to-date]");
     let errors = Scenario::parse("test.yaml", &wrong).unwrap_err();
     let [error] = errors.as_slice() else { panic!("{errors:?}") };
-    let expected = "test.yaml:17:15: cluster.kafka.defects[0]: unknown defect `commit-before-up-to-date`; `sim defects list` names them all";
+    let expected = "test.yaml:17:15: cluster.kafka.defects[0]: unknown defect `commit-before-up-to-date`; `sim defects list` lists them all";
     assert_eq!(error.to_string(), expected);
 }
 
 #[test]
-fn a_defect_brings_the_protocol_of_its_time_and_bears_no_newer_one() {
+fn a_defect_selects_a_matching_protocol_and_rejects_a_newer_one() {
     let read = |protocol: &str, defect: &str| {
         let mut text = VALID.replace("[lost-registration]", &format!("[{defect}]"));
         if !protocol.is_empty() {
@@ -472,7 +472,7 @@ fn a_defect_brings_the_protocol_of_its_time_and_bears_no_newer_one() {
         assert_eq!(rules(&scenario.repaired()), "3.9");
     }
     let newer = "test.yaml:19:7: cluster.kafka.options: `inter.broker.protocol.version` `2.7-IV0` is too new for the defect \
-                 `isr-write-reply-lost`, which needs the rules of 2.6 or older; leave the option out to get them";
+                 `isr-write-reply-lost`, which needs 2.6 or older; remove the option to use a matching version";
     assert_eq!(read("2.7-IV0", "isr-write-reply-lost"), Err(vec![newer.to_owned()]));
     let unknown = "test.yaml:20:38: cluster.kafka.options.inter.broker.protocol.version: `4.0` is not valid; expected 0.10.2 \
                    to 3.9, whose rules the model has";
@@ -488,7 +488,7 @@ fn a_tab_after_a_colon_is_a_blank() {
 }
 
 #[test]
-fn what_comes_again_at_once_is_refused() {
+fn intervals_below_a_millisecond_are_refused() {
     for (valid, endless) in [
         ("  topics: 2", "  topics: 2\n  end_offsets_every: 1ns"),
         ("interval: 10s, timeout: 5s", "interval: 10us, timeout: 1us"),

@@ -1,4 +1,4 @@
-//! `topology:`.
+//! Parser for the `topology:` section.
 
 use models::time::Span;
 
@@ -26,7 +26,7 @@ pub(super) fn read(item: &Item<'_>) -> Topology {
     if let Some(loopback) = fields.optional("loopback") {
         topology.loopback = netem_of(&loopback);
         if topology.loopback != Netem::delay(topology.loopback.delay) {
-            loopback.error("a loopback has a `delay` and nothing else: its packets never leave the host");
+            loopback.error("`loopback` accepts only `delay`, since its packets never leave the host");
         }
     }
     if let Some(hosts) = fields.required("hosts") {
@@ -47,7 +47,7 @@ pub(super) fn read(item: &Item<'_>) -> Topology {
     topology
 }
 
-/// A new name of a site or host. Both share one space of names, so that a fault can say `london` or `zk1`.
+/// Validates a new site or host name. Both share one namespace, so that a fault can target `london` or `zk1`.
 ///
 /// Sites are named after racks, which may use any script. Host names are ASCII, as in DNS.
 fn name(item: &Item<'_>, name: &str, is_letter: fn(char) -> bool, topology: &Topology) -> Option<String> {
@@ -56,9 +56,9 @@ fn name(item: &Item<'_>, name: &str, is_letter: fn(char) -> bool, topology: &Top
         return None;
     }
     if name.len() > 253 || !name.chars().all(valid) {
-        item.error(format!("`{name}` is no name; expected letters, digits, `-`, `.` and `_`"));
+        item.error(format!("`{name}` is not a valid name; expected letters, digits, `-`, `.` and `_`"));
     } else if topology.site(name).is_some() || topology.host(name).is_some() {
-        item.error(format!("the name `{name}` is taken already"));
+        item.error(format!("the name `{name}` is already in use"));
     } else {
         return Some(name.to_owned());
     }
@@ -67,7 +67,7 @@ fn name(item: &Item<'_>, name: &str, is_letter: fn(char) -> bool, topology: &Top
 
 fn read_hosts(item: &Item<'_>, topology: &mut Topology) {
     for (key, host) in item.entries("hosts") {
-        // Twice the same host is reported by `entries`.
+        // `entries` has already reported duplicate hosts.
         if topology.host(&key.name).is_some() {
             continue;
         }
@@ -162,7 +162,7 @@ fn read_link(item: &Item<'_>, topology: &mut Topology) {
     };
     let netem = read_netem(&mut fields);
     if from == to && item.report.is_clean() {
-        item.error("a link joins two different sites; what happens inside a site is `lan`");
+        item.error("a link must join two different sites; use `lan` for the network within a site");
     }
     fields.finish();
     for (from, to) in [(from, to), (to, from)].into_iter().take(if both_ways { 2 } else { 1 }) {
@@ -187,7 +187,7 @@ fn netem_of(item: &Item<'_>) -> Netem {
     netem
 }
 
-/// The netem fields of a map that may have others.
+/// Reads the netem fields of a map, which may have other fields too.
 pub(super) fn read_netem(fields: &mut Fields<'_>) -> Netem {
     let late = jittered(fields);
     let loss = fields.optional("loss").map_or_else(Loss::default, |loss| read_loss(&loss));
@@ -215,15 +215,15 @@ pub(super) fn read_netem(fields: &mut Fields<'_>) -> Netem {
         ..sized_rate(fields)
     };
     if netem.reorder.share != units::Share::NONE && netem.delay == Span::ZERO {
-        fields.item().error("`reorder` needs a `delay`: packets that overtake skip it");
+        fields.item().error("`reorder` needs a `delay`, which the reordered packets skip");
     }
     if netem.gap > 1 && netem.reorder.share == units::Share::NONE {
-        fields.item().error("`gap` needs `reorder`: it says which packets may overtake");
+        fields.item().error("`gap` needs `reorder`, since it selects the packets that may be reordered");
     }
     netem
 }
 
-/// `delay` and what spreads it.
+/// Reads `delay` and its jitter.
 pub(super) fn jittered(fields: &mut Fields<'_>) -> Netem {
     let distribution = |word: Item<'_>| word.choice(Distribution::WORDS);
     let netem = Netem {
@@ -240,9 +240,9 @@ pub(super) fn jittered(fields: &mut Fields<'_>) -> Netem {
     netem
 }
 
-/// `rate`, what a packet takes of it, and the `limit` of the queue before it.
+/// Reads `rate`, its per-packet overhead, and the queue `limit`.
 pub(super) fn sized_rate(fields: &mut Fields<'_>) -> Netem {
-    // Less than a byte a second would never end.
+    // Below one byte per second, transmission would never finish.
     let rate = |rate: Item<'_>| rate.parsed(units::RATE, |text| units::parse_rate(text).filter(|rate| *rate >= 8));
     let limit = fields.optional("limit").or_else(|| fields.optional("queue"));
     let netem = Netem {
@@ -300,7 +300,7 @@ fn read_loss(item: &Item<'_>) -> Loss {
     loss
 }
 
-/// `gemodel`, `state`, or `share` and `correlation`. What a model's map leaves out is as tc has it.
+/// Reads `gemodel`, `state`, or `share` and `correlation`. Omitted parameters get tc's defaults.
 pub(super) fn read_loss_model(fields: &mut Fields<'_>) -> Loss {
     let rest = |share: units::Share| units::Share::from_ppm(units::Share::ALL.ppm() - share.ppm());
     let share = |fields: &mut Fields<'_>, name, default| {

@@ -1,4 +1,4 @@
-//! Valid Kafka that the model lacks, and other inputs whose errors once misled.
+//! Errors for valid Kafka settings that the model lacks, and for other easily misreported inputs.
 
 use crate::Scenario;
 

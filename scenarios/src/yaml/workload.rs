@@ -1,4 +1,4 @@
-//! `workload:`.
+//! Parser for the `workload:` section.
 
 use models::id::{Group, HostId, Sid, Topic};
 use models::kafka::config::{Acks, BrokerConfig, ConsumerConfig, ProducerConfig};
@@ -11,9 +11,9 @@ use crate::topology::Topology;
 use crate::units;
 use crate::workload::{ClientGroup, SessionConfig, Workload};
 
-/// Who creates the topics.
+/// Values of `topic_creation`, and whether each means automatic creation.
 const TOPIC_CREATION: &[(&str, bool)] = &[("admin", false), ("auto", true)];
-/// When clients begin.
+/// Values of `begins`, and whether each means standby.
 const BEGINNINGS: &[(&str, bool)] = &[("at-once", false), ("fail-over", true)];
 /// Bytes of a record if `record_size` is missing.
 const DEFAULT_RECORD_SIZE: u32 = 1_000;
@@ -48,7 +48,7 @@ pub(super) fn read(item: &Item<'_>, topology: &Topology, cluster: &Cluster) -> W
     workload
 }
 
-/// What Kafka's clients do.
+/// Reads the topics and Kafka clients.
 fn read_kafka(item: &Item<'_>, fields: &mut Fields<'_>, topology: &Topology, cluster: &Cluster) -> Workload {
     let mut workload = Workload {
         topics: count(fields, "topics", Topic::MOST),
@@ -93,13 +93,13 @@ fn read_kafka(item: &Item<'_>, fields: &mut Fields<'_>, topology: &Topology, clu
         None => first.unwrap_or_default(),
     };
     if workload.producers.is_empty() && workload.records_per_second > 0 && item.report.is_clean() {
-        item.error(format!("{} records a second need at least one producer", workload.records_per_second));
+        item.error(format!("{} records per second need at least one producer", workload.records_per_second));
     }
     check_auto_creation(item, &workload, cluster);
     workload
 }
 
-/// Topics that brokers create have the brokers' partitions and replicas.
+/// Checks that automatically created topics would get the workload's partition count and replication factor.
 fn check_auto_creation(item: &Item<'_>, workload: &Workload, cluster: &Cluster) {
     let (partitions, factor) = (u32::from(workload.partitions), u32::from(workload.replication_factor));
     let fits = |config: &BrokerConfig| {
@@ -164,7 +164,7 @@ fn read_group<C>(
     Some(ClientGroup { host: host?, count: count?, group, config })
 }
 
-/// A group without a place for its offsets would wait for ever.
+/// Rejects consumer groups whose offsets topic could never be created or written.
 fn check_groups(item: &Item<'_>, workload: &Workload, cluster: &Cluster) {
     let groups = workload.groups();
     let brokers = &cluster.kafka.brokers;
@@ -174,7 +174,8 @@ fn check_groups(item: &Item<'_>, workload: &Workload, cluster: &Cluster) {
         if factor as usize > brokers.len() {
             let count = brokers.len();
             item.error(format!(
-                "group `{group}` needs `offsets.topic.replication.factor`, which is {factor}, brokers; there are {count}"
+                "group `{group}` needs {factor} brokers for `offsets.topic.replication.factor`, but there are \
+                 {count}"
             ));
             return;
         }

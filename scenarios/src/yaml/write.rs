@@ -1,4 +1,4 @@
-//! Printing a scenario as a file that reads back as the same scenario. What has its default is left out.
+//! Prints a scenario as a file that parses back to the same scenario. Default values are omitted.
 
 pub(crate) mod faults;
 mod mirrors;
@@ -129,7 +129,7 @@ fn quoted(text: &str) -> String {
             '"' | '\\' => out.extend(['\\', c]),
             '\n' => out.push_str("\\n"),
             '\t' => out.push_str("\\t"),
-            // Everything that YAML does not print, or that ends a line in it.
+            // Characters that YAML treats as non-printable or as line breaks.
             c if c.is_control() || matches!(c, '\u{2028}' | '\u{2029}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}') => {
                 let _ = write!(out, "\\U{:08x}", u32::from(c));
             }
@@ -140,7 +140,7 @@ fn quoted(text: &str) -> String {
     out
 }
 
-/// A scalar of a YAML file, quoted where it must be.
+/// Formats a YAML scalar, quoting it if necessary.
 pub fn scalar(text: &str) -> String {
     let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-');
     let simple = text.starts_with(|c: char| c.is_ascii_alphanumeric()) && text.chars().all(plain) && text != "null";
@@ -240,7 +240,7 @@ fn cluster(out: &mut Text, cluster: &Cluster, topology: &Topology) {
             values.retain(|(name, _)| *name != "broker.id");
             values
         };
-        // What all brokers have is written once.
+        // Options common to all brokers are written once.
         let mut common = kafka.brokers.first().map(|broker| own(&broker.config)).unwrap_or_default();
         for broker in &kafka.brokers {
             let values = own(&broker.config);
@@ -306,7 +306,7 @@ fn version(out: &mut Text, version: &str, defects: Defects, of_release: Defects)
     }
 }
 
-/// The options that do not have their default.
+/// Returns the options that differ from their defaults.
 fn changed(values: &[(&'static str, String)], defaults: &[(&'static str, String)]) -> Vec<(&'static str, String)> {
     values.iter().filter(|value| !defaults.contains(value)).cloned().collect()
 }
@@ -341,7 +341,7 @@ fn workload(out: &mut Text, workload: &Workload, kafka: &Kafka, topology: &Topol
     let defaults = kafka.producer_defaults();
     clients(out, "producers", &workload.producers, topology, |config| {
         let mut values = changed(&config.values(), &defaults.values());
-        // Left out, it would follow from `acks` instead.
+        // If omitted, it would be derived from `acks`.
         let idempotence = ("enable.idempotence", config.enable_idempotence.to_string());
         values.retain(|(name, _)| *name != idempotence.0);
         values.extend((config.enable_idempotence != defaults.enable_idempotence).then_some(idempotence));
@@ -518,7 +518,7 @@ fn expect(out: &mut Text, expect: &Expect, topology: &Topology) {
     });
 }
 
-/// What a check says, with its bound as it is written.
+/// Returns the fields of a check, given its formatted bound.
 fn fields_of(check: &Check, bound: String, topology: &Topology) -> Vec<(&'static str, String)> {
     let mut fields = Vec::new();
     fields.extend((!check.name.is_empty()).then(|| ("name", quoted(&check.name))));

@@ -1,4 +1,4 @@
-//! One entry of `schedule.faults`: when, how long, what, and of whom.
+//! Parser for one entry of `schedule.faults`: its timing, kind and targets.
 
 use models::id::ClusterId;
 use models::time::Span;
@@ -18,32 +18,32 @@ use crate::units::{self, PERMANENT, show_span};
 #[derive(Default)]
 pub(super) struct Entries {
     pub(super) planned: Vec<Planned>,
-    /// When each entry with an `id` is over.
+    /// End time of each entry that has an `id`.
     ends: Vec<(String, Span)>,
 }
 
-/// What an entry comes to.
+/// A parsed entry.
 struct Read {
     fault: Fault,
-    /// What of it is left to the seed.
+    /// The part that the seed decides.
     choice: Option<Choice>,
     hits: Hit,
-    /// From the beginning of one fault to that of the next.
+    /// Interval between the start times of its faults.
     every: Span,
 }
 
-/// Whom an entry hits, one fault each.
+/// The targets of an entry, each of which gets its own fault.
 enum Hit {
-    /// The one fault that was read.
+    /// A single fault.
     One,
-    /// Each of these.
+    /// One fault per listed target.
     Each(Vec<Fault>),
-    /// What the seed will choose; so many.
+    /// This many targets, chosen by the seed.
     Chosen(Choice, u32),
 }
 
 impl Targets<'_> {
-    /// One entry. A list of processes or hosts makes a fault of each, `every` so much time one.
+    /// Reads one entry. A list of processes or hosts yields one fault each, starting `every` apart.
     pub(super) fn read_entry(&self, item: &Item<'_>, entries: &mut Entries) {
         let mut fields = item.fields();
         if !self.of_all {
@@ -62,12 +62,15 @@ impl Targets<'_> {
         for planned in added {
             match cluster {
                 Some(cluster) => planned.cluster = cluster,
-                None => item.error(format!("whose? add `cluster:` with one of {}", self.cluster_names().join(", "))),
+                None => item.error(format!(
+                    "the target cluster is ambiguous; add `cluster:` with one of {}",
+                    self.cluster_names().join(", ")
+                )),
             }
         }
     }
 
-    /// The cluster whose words an entry uses: by `cluster:`, or since it names a role such as `east.controller`.
+    /// Returns the cluster that an entry refers to, from `cluster:` or from a qualified role such as `east.controller`.
     fn cluster_of(&self, item: &Item<'_>, fields: &mut Fields<'_>) -> Option<ClusterId> {
         let names = self.cluster_names();
         if let Some(cluster) = fields.optional("cluster") {
@@ -94,10 +97,10 @@ impl Targets<'_> {
     fn read_fields(&self, item: &Item<'_>, mut fields: Fields<'_>, entries: &mut Entries) {
         let name = fields.optional("id").and_then(|id| read_id(&id, entries));
         let at = read_beginning(&mut fields, entries);
-        // Without a kind nobody knows which other fields are valid.
+        // Without a kind, the other fields cannot be validated.
         let Some(kind) = fields.required("fault").and_then(|kind| read_kind(&kind)) else { return };
         if self.scenario.cluster.kafka.quorum.is_some() && matches!(kind.word, "auth-failed" | "delete-controller") {
-            item.error("this fault is one of ZooKeeper, which a cluster in KRaft mode has not");
+            item.error("this fault needs ZooKeeper, and the cluster runs in KRaft mode");
         }
         let length = read_length(kind, &mut fields);
         let read = match kind.hits {
@@ -110,7 +113,7 @@ impl Targets<'_> {
         let Some(Read { fault, choice, hits, every }) = read else { return };
         let duration = match (length, &fault) {
             (Some(length), _) => length,
-            // By then it has been started in any case.
+            // The process has been restarted by then at the latest.
             (None, Fault::Restart { grace, delay, .. }) => *grace + *delay,
             (None, _) => Span::ZERO,
         };
@@ -135,7 +138,7 @@ impl Targets<'_> {
                 let each = planned.one_by_one(faults, every);
                 for name in each.iter().filter_map(|one| one.name.as_ref()) {
                     if entries.planned.iter().any(|other| other.name.as_ref() == Some(name)) {
-                        item.error(format!("the id `{name}` is taken already"));
+                        item.error(format!("the id `{name}` is already in use"));
                     }
                 }
                 entries.planned.extend(each);
@@ -152,7 +155,7 @@ impl Targets<'_> {
             (Some(any), _) => any.of.clone(),
             (None, item) => item.iter().flat_map(Item::list).flat_map(|item| self.processes(&item)).collect(),
         };
-        // Something must be read in any case, so that the other fields are known.
+        // Use a placeholder if there is no target, so that the other fields are still validated.
         let first = processes.first().copied().unwrap_or(ProcessSelector::Controller);
         let one = read(kind, Given::new(self, fields, length).of_process(first))?;
         let hits = match any {
@@ -179,7 +182,7 @@ impl Targets<'_> {
     }
 }
 
-/// What the row of the kind makes of its fields.
+/// Runs the kind's parser from the fault table.
 fn read(kind: &Kind, mut given: Given<'_, '_>) -> Option<Read> {
     let fault = (kind.read)(&mut given)?;
     Some(Read { fault, choice: given.choice, hits: Hit::One, every: Span::ZERO })
@@ -189,7 +192,7 @@ fn read_kind(item: &Item<'_>) -> Option<&'static Kind> {
     let text = item.text("a kind of fault")?;
     let found = Kind::named(text);
     if found.is_none() {
-        // However many there are: who looks for one wants to see them all.
+        // List all kinds, however many there are, since the user is looking for one.
         let words: Vec<&str> = Kind::ALL.iter().map(|kind| kind.word).collect();
         let hint = hint(text, words.iter().chain(Kind::ALL.iter().flat_map(|kind| kind.aliases)).copied());
         let unknown = || format!("unknown fault `{text}`{hint}; valid: {}", words.join(", "));
@@ -204,13 +207,14 @@ fn read_id(item: &Item<'_>, entries: &Entries) -> Option<String> {
     if entries.planned.iter().any(|planned| planned.name.as_ref() == Some(&id))
         || entries.ends.iter().any(|e| e.0 == id)
     {
-        item.error(format!("the id `{id}` is taken already"));
+        item.error(format!("the id `{id}` is already in use"));
         return None;
     }
     Some(id)
 }
 
-/// `at: 10s`, or `after: x`, or `after: {fault: x, plus: 5s}`: so long after the fault of an entry further up is over.
+/// Reads the start time: `at: 10s`, or `after: x` or `after: {fault: x, plus: 5s}`, relative to the end of an earlier
+/// entry.
 fn read_beginning(fields: &mut Fields<'_>, entries: &Entries) -> Span {
     let Some(after) = fields.optional("after") else { return fields.required_span("at") };
     if let Some(at) = fields.optional("at") {
@@ -232,7 +236,7 @@ fn read_beginning(fields: &mut Fields<'_>, entries: &Entries) -> Span {
     };
     let Some((_, end)) = entries.ends.iter().find(|(name, _)| *name == id) else {
         let hint = hint(&id, entries.ends.iter().map(|(name, _)| name.as_str()));
-        item.error(format!("no fault further up has the id `{id}`{hint}"));
+        item.error(format!("no earlier fault has the id `{id}`{hint}"));
         return Span::ZERO;
     };
     if *end == FOREVER {
@@ -242,7 +246,7 @@ fn read_beginning(fields: &mut Fields<'_>, entries: &Entries) -> Span {
     *end + plus
 }
 
-/// `for`, or `restart_after` where that is what it means. `None` if it is left out and may be.
+/// Reads `for`, or its synonym `restart_after`. Returns `None` if the duration is optional and omitted.
 fn read_length(kind: &Kind, fields: &mut Fields<'_>) -> Option<Span> {
     match kind.length {
         Length::Given => Some(read_duration(fields)),

@@ -1,4 +1,4 @@
-//! What an entry says besides when, how long and whom: one method for each kind of field that the rows of the table of faults read.
+//! Readers for a fault's parameters: one method for each kind of field in the fault table.
 
 use models::id::{HostId, Sid};
 use models::time::Span;
@@ -16,23 +16,23 @@ use crate::units::{self, Share, show_span};
 
 /// `DefaultTimeoutStopSec` of systemd.
 const DEFAULT_GRACE: Span = Span::from_secs(90);
-/// A full packet of Ethernet: what is longer travels in several.
+/// Ethernet MTU. Anything larger is sent as several packets.
 const FULL_PACKET: u32 = 1_500;
 
-/// An entry of which is known when it begins, how long it lasts and whom it hits.
+/// Reader for the parameters of an entry whose timing and targets are already known.
 ///
-/// Methods report what is wrong. Those that return no `Option` then have a stand-in, which never leaves the crate.
+/// Methods report errors. Those that do not return an `Option` then return a placeholder, which never leaves the crate.
 pub(crate) struct Given<'t, 'f> {
     targets: &'t Targets<'t>,
     fields: &'t mut Fields<'f>,
-    /// The length of the fault, where the file gives one.
+    /// Duration of the fault, if the file gives one.
     length: Option<Span>,
-    /// Whom it hits, the first of a list.
+    /// Target process; the first, if there is a list.
     pub(crate) process: ProcessSelector,
-    /// Whom it hits.
+    /// Target hosts.
     hosts: &'t [HostSelector],
     route: Route,
-    /// What is left to the seed.
+    /// The part that the seed decides.
     pub(super) choice: Option<Choice>,
 }
 
@@ -55,17 +55,17 @@ impl<'t, 'f> Given<'t, 'f> {
         self
     }
 
-    /// The host that it hits, the first of a list.
+    /// Returns the target host; the first, if there is a list.
     pub(crate) fn host(&self) -> HostSelector {
         self.hosts.first().copied().unwrap_or(HostSelector::Host(HostId(0)))
     }
 
-    /// The packets that it hits.
+    /// Takes the target route.
     pub(crate) fn route(&mut self) -> Route {
         std::mem::take(&mut self.route)
     }
 
-    /// The groups of a partition, or what stands for those that the seed will choose.
+    /// Reads the groups of a partition; empty if the seed chooses them.
     pub(crate) fn groups(&mut self) -> Vec<Vec<Place>> {
         let (groups, choice) = self.targets.groups(self.fields);
         self.choice = choice;
@@ -77,19 +77,17 @@ impl<'t, 'f> Given<'t, 'f> {
         self.targets.ensemble(self.fields)
     }
 
-    /// The process that it hits, which has to be a broker, a controller or a ZooKeeper server.
+    /// Returns the target process, which must be a broker, controller or ZooKeeper server.
     pub(crate) fn server(&self) -> ProcessSelector {
         if let ProcessSelector::Process(id) = self.process
             && !self.targets.deployment.process(id).is_some_and(Process::is_server)
         {
-            self.fields
-                .item()
-                .error("`lose-disk` takes the disk of a broker, controller or ZooKeeper server; this is none");
+            self.fields.item().error("the target of `lose-disk` must be a broker, controller or ZooKeeper server");
         }
         self.process
     }
 
-    /// The process that it hits, which has to be a controller of KRaft mode.
+    /// Returns the target process, which must be a KRaft controller.
     pub(crate) fn controller(&self) -> ProcessSelector {
         let mut controllers = self.targets.deployment.controllers();
         let is_controller = match self.process {
@@ -98,21 +96,19 @@ impl<'t, 'f> Given<'t, 'f> {
             _ => false,
         };
         if !is_controller {
-            self.fields
-                .item()
-                .error("only a controller of a cluster in KRaft mode can get or lose a vote; this is none");
+            self.fields.item().error("only a KRaft controller can be added to or removed from the voters");
         }
         self.process
     }
 
-    /// The cluster has to be in KRaft mode.
+    /// Checks that the cluster is in KRaft mode.
     pub(crate) fn quorum(&self) {
         if self.targets.deployment.controllers().next().is_none() {
-            self.fields.item().error("only a cluster in KRaft mode has a kraft.version; say `mode: kraft` for one");
+            self.fields.item().error("only a cluster in KRaft mode has a kraft.version; set `mode: kraft`");
         }
     }
 
-    /// One of the words of a table; its default if it is left out.
+    /// Reads an optional keyword.
     pub(crate) fn word<T: Copy + Default>(&mut self, name: &'static str, words: &[(&str, T)]) -> T {
         self.fields.optional(name).and_then(|word| word.choice(words)).unwrap_or_default()
     }
@@ -121,18 +117,18 @@ impl<'t, 'f> Given<'t, 'f> {
         self.word("mode", Mode::WORDS)
     }
 
-    /// A field of other tools that can only say what is so anyway.
+    /// Accepts a field that other tools use, but only with values that match the fault's fixed behaviour.
     pub(crate) fn takes_only(&mut self, name: &'static str, words: &[&str]) -> Option<()> {
         let words: Vec<(&str, ())> = words.iter().map(|word| (*word, ())).collect();
         self.fields.optional(name).map_or(Some(()), |item| item.choice(&words))
     }
 
-    /// A length that must be given and is not zero. The stand-in for one that is wrong is longer than any other.
+    /// Reads a required, non-zero duration. The placeholder for an invalid one is [`Span::MAX`].
     pub(crate) fn positive(&mut self, name: &'static str) -> Span {
         self.fields.required(name).and_then(|item| item.positive_span()).unwrap_or(Span::MAX)
     }
 
-    /// The same of something that happens again and again.
+    /// Reads a required repeat interval, with the same placeholder.
     pub(crate) fn interval(&mut self, name: &'static str) -> Span {
         self.fields.required(name).and_then(|item| item.interval()).unwrap_or(Span::MAX)
     }
@@ -145,12 +141,12 @@ impl<'t, 'f> Given<'t, 'f> {
         }
     }
 
-    /// A size, nothing if it is left out.
+    /// Reads an optional size, which defaults to 0.
     pub(crate) fn size(&mut self, name: &'static str) -> Option<u64> {
         self.fields.optional(name).map_or(Some(0), |item| item.parsed(units::SIZE, units::parse_size))
     }
 
-    /// A size that a packet can have and a larger one too.
+    /// Reads a packet size below the MTU.
     pub(crate) fn packet_size(&mut self, name: &'static str) -> Option<u32> {
         let expected = format!("a size from 1B to {}B: a packet is {FULL_PACKET} bytes at most", FULL_PACKET - 1);
         let parse = |text: &str| {
@@ -169,13 +165,13 @@ impl<'t, 'f> Given<'t, 'f> {
         self.fields.required(name).and_then(|by| ppm(&by))
     }
 
-    /// `within`: the first and the last moment.
+    /// Reads `within`: the shortest and longest delay.
     pub(crate) fn within(&mut self) -> Option<(Span, Span)> {
         let range = |item: Item<'_>| item.range("times, such as 30s..90s", units::parse_span);
         self.fields.optional("within").map_or(Some((Span::ZERO, Span::ZERO)), range)
     }
 
-    /// `grace`: how long a process may take to end. It is down before the fault is over in any case.
+    /// Reads `grace`, the time that a process gets to exit. It is at most the fault's duration.
     pub(crate) fn grace(&mut self) -> Span {
         let length = self.length.unwrap_or_default();
         let Some(item) = self.fields.optional("grace") else { return DEFAULT_GRACE.min(length) };
@@ -186,7 +182,7 @@ impl<'t, 'f> Given<'t, 'f> {
         grace
     }
 
-    /// `grace` and `delay` of a restart, which together are the fault's length or less.
+    /// Reads `grace` and `delay` of a restart, whose sum is at most the fault's duration.
     pub(crate) fn grace_and_delay(&mut self) -> Option<(Span, Span)> {
         let delay = self.fields.span("delay", Span::ZERO);
         let most = self.length.map(|length| length.saturating_sub(delay));
@@ -208,12 +204,12 @@ impl<'t, 'f> Given<'t, 'f> {
         let (pause, period) = (self.positive("pause"), self.interval("period"));
         let item = self.fields.item();
         if pause >= period && item.report.is_clean() {
-            item.error("`pause` must be shorter than `period`; a fault that never lets go is `pause`");
+            item.error("`pause` must be shorter than `period`; for a continuous pause, use the `pause` fault");
         }
         (pause, period)
     }
 
-    /// The host of that name.
+    /// Reads the host named in field `name`.
     pub(crate) fn named_host(&mut self, name: &'static str) -> Option<HostId> {
         self.fields.required(name).and_then(|name| self.host_of(&name))
     }
@@ -221,12 +217,12 @@ impl<'t, 'f> Given<'t, 'f> {
     fn host_of(&self, item: &Item<'_>) -> Option<HostId> {
         let host = self.targets.one_host(item)?.fixed(&self.targets.deployment);
         if host.is_none() {
-            item.error("a name belongs to a host; a role has none");
+            item.error("expected a host name; a role is not allowed here");
         }
         host
     }
 
-    /// What a resolver says.
+    /// Reads a DNS answer.
     pub(crate) fn answer(&mut self, name: &'static str) -> Option<DnsAnswer> {
         let item = self.fields.required(name)?;
         match item.text("a host, `error`, `timeout` or `stale`")? {
@@ -240,14 +236,12 @@ impl<'t, 'f> Given<'t, 'f> {
 
 /// Disks.
 impl Given<'_, '_> {
-    /// How much later reads and fsyncs end: `latency` for both, or `read` and `sync` apart.
+    /// Reads the added read and fsync latencies: `latency` for both, or `read` and `sync` separately.
     pub(crate) fn latencies(&mut self) -> (Span, Span) {
         let latency = self.fields.optional("latency");
         let (read, sync) = (self.fields.optional("read"), self.fields.optional("sync"));
         if let Some(write) = self.fields.optional("write") {
-            write.error(
-                "writes end in the page cache and take no time; what they cost comes with the next fsync: give `sync`",
-            );
+            write.error("writes go to the page cache and take no time until the next fsync; use `sync`");
         }
         let span = |item: Option<&Item<'_>>| item.map_or(Some(Span::ZERO), Item::positive_span).unwrap_or(Span::MAX);
         match (latency, read, sync) {
@@ -261,14 +255,14 @@ impl Given<'_, '_> {
             }
             (latency, read, sync) => {
                 if let Some(latency) = latency {
-                    latency.error("`latency` means `read` and `sync` alike; give it or them");
+                    latency.error("`latency` sets both `read` and `sync`, so it cannot be combined with them");
                 }
                 (span(read.as_ref()), span(sync.as_ref()))
             }
         }
     }
 
-    /// `read`, `write` and `iops`, one of them at least.
+    /// Reads `read`, `write` and `iops`, at least one of which is required.
     pub(crate) fn bounds(&mut self) -> (Option<u64>, Option<u64>, Option<u32>) {
         let mut rate = |name| {
             let rate = |text: &str| units::parse_rate_of_bytes(text).filter(|rate| *rate > 0);
@@ -278,12 +272,12 @@ impl Given<'_, '_> {
         let iops = self.fields.optional("iops").and_then(|iops| iops.integer(1..=u32::MAX));
         let item = self.fields.item();
         if read.is_none() && write.is_none() && iops.is_none() && item.report.is_clean() {
-            item.error("limits nothing; give `read`, `write` or `iops`");
+            item.error("no limit is set; give `read`, `write` or `iops`");
         }
         (read, write, iops)
     }
 
-    /// How operations fail, which, and how many.
+    /// Reads the parameters of `fail-disk`.
     pub(crate) fn fail_disk(&mut self) -> Option<Fault> {
         let fields = &mut *self.fields;
         let dir = fields.optional("dir").and_then(|dir| self.targets.log_dir(&dir, self.hosts));
@@ -296,16 +290,17 @@ impl Given<'_, '_> {
             && ops.write
             && share != Share::ALL
         {
-            percent.error("writes into the page cache fail all or not at all; give `ops: [read, sync]`");
+            percent
+                .error("`percent` does not apply to writes, which all fail or all succeed; give `ops: [read, sync]`");
         }
         if dir.is_some() && (errno, ops, share) != (Errno::Io, DiskOps::ALL, Share::ALL) {
-            fields.item().error("a single `dir` fails with EIO and as a whole; leave `errno`, `ops` and `percent` out");
+            fields.item().error("a `dir` always fails completely, with EIO; remove `errno`, `ops` and `percent`");
         }
         Some(Fault::FailDisk { host: self.host(), dir, errno, ops, share })
     }
 }
 
-/// What happens to packets.
+/// Network impairments.
 impl Given<'_, '_> {
     /// Any of netem's fields.
     pub(crate) fn impairments(&mut self) -> Netem {
@@ -313,19 +308,19 @@ impl Given<'_, '_> {
         netem.shared = read_shared(self.fields, &netem);
         if netem == Netem::default() {
             self.fields.item().error(
-                "impairs nothing; give `delay`, `loss`, `duplicate`, `corrupt`, `reorder`, `rate`, `limit` or `slot`",
+                "no impairment is set; give `delay`, `loss`, `duplicate`, `corrupt`, `reorder`, `rate`, `limit` or `slot`",
             );
         }
         netem
     }
 
-    /// `delay`, which must be there, and what spreads it.
+    /// Reads the required `delay` and its jitter.
     pub(crate) fn delay(&mut self) -> Netem {
         self.fields.required("delay");
         jittered(self.fields)
     }
 
-    /// A model of losses, or `percent` and `correlation`.
+    /// Reads a loss model, or `percent` and `correlation`.
     pub(crate) fn loss(&mut self) -> Netem {
         let models = [self.fields.optional("state"), self.fields.optional("gemodel")].into_iter().flatten().count();
         let loss = if models > 0 { read_loss_model(self.fields) } else { Loss::Random(self.correlated()) };
@@ -338,14 +333,14 @@ impl Given<'_, '_> {
         Correlated { share, correlation: self.fields.share("correlation") }
     }
 
-    /// The packets that overtake others, and by how much.
+    /// Reads the share of reordered packets and the delay of the others.
     pub(crate) fn reorder(&mut self) -> Netem {
         let delay = self.positive("delay");
         let gap = self.fields.optional("gap").and_then(|gap| gap.integer(0..=1_000_000)).unwrap_or(0);
         Netem { delay, reorder: self.correlated(), gap, ..Netem::default() }
     }
 
-    /// `rate`, which must be there, and the queue before it.
+    /// Reads the required `rate` and its queue limit.
     pub(crate) fn rate(&mut self) -> Netem {
         self.fields.required("rate");
         let netem = sized_rate(self.fields);
@@ -357,11 +352,11 @@ impl Given<'_, '_> {
     }
 }
 
-/// Whether all hosts that send share the line; that matters to its rate and its queue alone.
+/// Reads whether all senders share the link, which only affects its rate and queue.
 fn read_shared(fields: &mut Fields<'_>, netem: &Netem) -> bool {
     let shared = yes_or_no(fields, "shared");
     if shared && netem.rate.is_none() && netem.limit.is_none() {
-        fields.item().error("`shared` needs a `rate`: nothing else is less for one host because of the others");
+        fields.item().error("`shared` needs a `rate`, since hosts compete only for bandwidth");
     }
     shared
 }
@@ -379,7 +374,7 @@ fn read_ops(item: &Item<'_>, possible: DiskOps, errno: Errno) -> Option<DiskOps>
         item.error(format!("a read never fails with {}", errno.word()));
     }
     if ops.words().is_empty() {
-        item.error("names no operation; leave it out to mean all");
+        item.error("lists no operation; omit it to select all");
     }
     Some(ops)
 }

@@ -1,4 +1,4 @@
-//! What faults hit: routes, groups, hosts, processes.
+//! Parser for fault targets: routes, groups, hosts and processes.
 
 use models::id::{HostId, Port, Sid, Topic, TopicPartition};
 use models::world::{CONTROLLER_PORT, KAFKA_PORT, ZK_CLIENT_PORT, ZK_ELECTION_PORT, ZK_QUORUM_PORT};
@@ -20,7 +20,7 @@ const PORTS: [(u16, &str); 5] = [
     (ZK_ELECTION_PORT.0, "zk-election"),
 ];
 
-/// `{any: 2, of: [a, b, c]}`; `None` if the value is no such map.
+/// Reads `{any: 2, of: [a, b, c]}`. Returns `None` if the value is not a map.
 pub(super) fn any_of<T>(item: &Item<'_>, read: impl Fn(&Item<'_>) -> Vec<T>) -> Option<AnyOf<T>> {
     if !matches!(item.node.value, Value::Map(_)) {
         return None;
@@ -32,19 +32,19 @@ pub(super) fn any_of<T>(item: &Item<'_>, read: impl Fn(&Item<'_>) -> Vec<T>) -> 
     let most = u32::try_from(of.len()).unwrap_or(u32::MAX).max(1);
     let count = count.and_then(|count| count.integer(1..=most)).unwrap_or(1);
     if of.is_empty() && item.report.is_clean() {
-        item.error("`of` names nobody to choose from");
+        item.error("`of` has no candidates to choose from");
     }
     Some(AnyOf { count, of })
 }
 
-/// Whether a word names a process by what it does.
+/// Returns whether a word names a process by its role.
 pub(super) fn is_role(word: &str) -> bool {
     matches!(word, "controller" | "zk-leader") || word.starts_with("leader-of ")
 }
 
 impl Targets<'_> {
-    /// `between: [a, b]`, or `from:` and, unless everybody else is meant, `to:`. Each end may be a list, and one of the two may
-    /// be left to the seed.
+    /// Reads `between: [a, b]`, or `from:` with an optional `to:` (default: all other hosts). Each end may be a list,
+    /// and one of them may be a random choice.
     pub(super) fn route(&self, fields: &mut Fields<'_>) -> (Route, Option<Choice>) {
         let mut choice = None;
         let route = if let Some(between) = fields.optional("between") {
@@ -63,7 +63,7 @@ impl Targets<'_> {
             let both = direction.as_ref().and_then(|direction| direction.choice(&words)).flatten();
             choice = match (from.1, to.1) {
                 (Some(_), Some(_)) => {
-                    fields.item().error("only one end of a route can be left to the seed");
+                    fields.item().error("only one end of a route can be chosen at random");
                     None
                 }
                 (Some(any), None) => Some(Choice::From(any)),
@@ -73,19 +73,19 @@ impl Targets<'_> {
             let mut route = Route { from: from.0, to: to.0, both_ways: both == Some(true), ports: self.ports(fields) };
             if let (Some(false), Some(direction)) = (both, &direction) {
                 if route.to.is_empty() || choice.is_some() {
-                    direction.error("`from` turns a route round: name both ends, or exchange `from` and `to`");
+                    direction.error("`direction: from` reverses the route: name both ends, or swap `from` and `to`");
                 }
                 std::mem::swap(&mut route.from, &mut route.to);
             }
             route
         };
         if fields.item().report.is_clean() && choice.is_none() && route.joins_nobody(self.scenario, &self.deployment) {
-            fields.item().error("joins no two different hosts");
+            fields.item().error("the route must connect two different hosts");
         }
         (route, choice)
     }
 
-    /// An end of a route. What the seed chooses from stands for what it will choose.
+    /// Reads one end of a route. For a random choice, the first candidates serve as a placeholder.
     fn end(&self, item: &Item<'_>) -> (Vec<Place>, Option<AnyOf<Place>>) {
         match any_of(item, |item| self.places(item)) {
             Some(any) => (any.of.iter().take(any.count as usize).copied().collect(), Some(any)),
@@ -93,7 +93,7 @@ impl Targets<'_> {
         }
     }
 
-    /// `ports: [9092]` for both ends of connections to them, or `ports: {dst: [9092]}` for packets to the end that listens.
+    /// Reads `ports: [9092]` (both directions), or `ports: {dst: [9092]}` (only packets to the listener).
     fn ports(&self, fields: &mut Fields<'_>) -> Ports {
         let Some(item) = fields.optional("ports") else { return Ports::default() };
         let words = PORTS.map(|(port, _)| port.to_string());
@@ -112,7 +112,7 @@ impl Targets<'_> {
             ports.sort_unstable();
             ports.dedup();
             if ports.is_empty() && item.report.is_clean() {
-                item.error("names no port; leave it out to mean all");
+                item.error("lists no port; omit it to select all");
             }
             ports
         };
@@ -127,7 +127,7 @@ impl Targets<'_> {
         ports
     }
 
-    /// `groups: [[a, b], c]`, or a `shape`, of all servers or of the `hosts` that are named.
+    /// Reads `groups: [[a, b], c]`, or a `shape` that splits `hosts` (default: all servers).
     pub(super) fn groups(&self, fields: &mut Fields<'_>) -> (Vec<Vec<Place>>, Option<Choice>) {
         let (groups, shape) = (fields.optional("groups"), fields.optional("shape"));
         match (groups, shape) {
@@ -158,7 +158,7 @@ impl Targets<'_> {
             for selector in self.hosts(&host) {
                 match selector.fixed(&self.deployment) {
                     Some(host) => named.push(host),
-                    None => host.error("a shape splits hosts by name; a role has none before the run"),
+                    None => host.error("a shape needs host names, since roles are not known before the run"),
                 }
             }
         }
@@ -183,7 +183,7 @@ impl Targets<'_> {
         (!servers.is_empty()).then_some(servers)
     }
 
-    /// A path of `log.dirs` of a broker on one of these hosts, or of any broker if a host is not known yet.
+    /// Reads an entry of `log.dirs` of a broker on one of these hosts, or of any broker if a host is selected by role.
     pub(super) fn log_dir(&self, item: &Item<'_>, hosts: &[HostSelector]) -> Option<String> {
         let path = item.text("a path of a broker's `log.dirs`")?;
         let on: Vec<Option<HostId>> = hosts.iter().map(|host| host.fixed(&self.deployment)).collect();
@@ -196,7 +196,7 @@ impl Targets<'_> {
         Some(path.to_owned())
     }
 
-    /// Hosts: one by name or by what runs on it, all of a site, or those of a group of servers.
+    /// Reads hosts: one by name or process, all hosts of a site, or those of a group of servers.
     pub(super) fn hosts(&self, item: &Item<'_>) -> Vec<HostSelector> {
         let all = |hosts: Vec<HostId>| hosts.into_iter().map(HostSelector::Host).collect();
         let Some(text) = item.text("a host, or `host-of` a process") else { return Vec::new() };
@@ -243,7 +243,7 @@ impl Targets<'_> {
         Vec::new()
     }
 
-    /// All servers of a kind: `brokers`, `controllers` or `zookeepers`. A site or host of that name comes first.
+    /// Resolves `brokers`, `controllers` or `zookeepers`. A site or host with the same name takes precedence.
     fn group(&self, text: &str) -> Option<Vec<ProcessSelector>> {
         let is_meant = |process: &&Process| match process.kind {
             ProcessKind::Broker { .. } => text == "brokers",
@@ -277,7 +277,7 @@ impl Targets<'_> {
         })
     }
 
-    /// How a process is selected: by its own id where only one cluster is spoken of, and it is in that.
+    /// Returns a cluster-relative selector if the process is in the selected cluster, and a process id otherwise.
     fn selector(&self, process: &Process) -> ProcessSelector {
         let own = !self.of_all && process.cluster == self.deployment.cluster;
         if own { process.selector() } else { ProcessSelector::Process(process.id) }

@@ -1,4 +1,4 @@
-//! Faults, and what happens to packets.
+//! Printing of faults and netem settings.
 
 use models::id::{HostId, Sid};
 use models::time::Span;
@@ -59,8 +59,8 @@ fn any<T>(any: &AnyOf<T>, text: impl Fn(&T) -> String) -> String {
 }
 
 impl Fault {
-    /// Its entry in a scenario file, without when and how long: names and values as they stand there, `fault` with its word first. They
-    /// are read again by [`build::fault`](crate::build::fault) and [`Scenario::fault`].
+    /// Returns the fault's fields in scenario file syntax, starting with `fault` and without its timing.
+    /// [`build::fault`](crate::build::fault) and [`Scenario::fault`] parse them back.
     pub fn fields(&self, scenario: &Scenario) -> Vec<(&'static str, String)> {
         fields(self, &Names { scenario, deployment: &scenario.deployment() })
     }
@@ -82,7 +82,7 @@ pub(crate) fn span(name: &'static str, span: Span) -> (&'static str, String) {
     (name, show_span(span))
 }
 
-/// How long something takes until it has come to the first and to the last; nothing if to all at once.
+/// Returns the `within` field, which is omitted if there is no delay.
 pub(crate) fn within(first: Span, last: Span) -> Written {
     if last == Span::ZERO { vec![] } else { vec![("within", format!("{}..{}", show_span(first), show_span(last)))] }
 }
