@@ -1,13 +1,13 @@
-//! What happened: the record of a run, its file, and the check that a run repeats it.
+//! Records of runs: the replay file, its verification, shrinking, timelines and verdicts.
 //!
-//! **Promised.** A record holds the whole argument of a run (scenario, seed, expanded schedule) and the run's fingerprint at
-//! checkpoints. The same build repeats the run event by event, on every platform; [`player`] verifies each checkpoint and
-//! names the first stretch of time in which a run differs.
+//! **Guaranteed.** A record holds all inputs of a run (scenario, seed, expanded schedule) and its fingerprint at
+//! checkpoints. The same build reproduces the run event by event on every platform. [`player`] verifies each checkpoint
+//! and reports the first interval in which a run diverges.
 //!
-//! **Not promised.** Another build may order events differently: a change of a model is a change of the run. The record opens
-//! all the same, and names its build, so that a difference can be told from a defect.
+//! **Not guaranteed.** Another build may order events differently, since changing a model changes the run. The record
+//! still opens and names its build, so that such a difference can be distinguished from a bug.
 //!
-//! This crate never sees the engine. It asks for a [`subject::Subject`], something that can run a scenario.
+//! This crate does not depend on the engine. It runs scenarios through a [`subject::Subject`].
 
 pub mod base;
 pub mod bridge;

@@ -1,4 +1,4 @@
-//! Repeats a record and names the first stretch of time that differs.
+//! Replays a record and reports the first interval in which the run diverges.
 
 use std::ops::ControlFlow;
 
@@ -7,36 +7,36 @@ use models::time::Instant;
 use crate::record::{Checkpoint, Outcome, Record};
 use crate::subject::Subject;
 
-/// What repeating a record showed.
+/// The result of replaying a record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
     /// Every checkpoint and the end agree.
     Same {
-        /// How many checkpoints were compared.
+        /// Number of checkpoints compared.
         checkpoints: usize,
-        /// The outcome. Laws may have come, gone, or found other words since; that makes no other run.
+        /// The new outcome. Its violation is not compared, since invariants may have been added, removed or reworded.
         outcome: Outcome,
     },
-    /// The run parts from the record.
+    /// The run diverged from the record.
     Diverged(Divergence),
 }
 
-/// Where a run parts from its record.
+/// The point at which a run diverged from its record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Divergence {
-    /// The last moment at which both agreed.
+    /// Time of the last matching checkpoint.
     pub agreed_until: Instant,
     /// Events up to then.
     pub agreed_events: u64,
-    /// The first checkpoint that differs, as recorded; `None` if the record ends before.
+    /// The first differing checkpoint as recorded; `None` if the record ends earlier.
     pub recorded: Option<Checkpoint>,
-    /// What the run had there; `None` if the run ended before.
+    /// The same checkpoint in the replay; `None` if the replay ended earlier.
     pub found: Option<Checkpoint>,
-    /// What the run came to in the end.
+    /// The outcome of the replay.
     pub outcome: Outcome,
 }
 
-/// Runs the record again, to its end, and compares.
+/// Replays a record to the end and compares the checkpoints.
 ///
 /// # Errors
 /// The subject cannot run the scenario.

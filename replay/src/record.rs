@@ -5,60 +5,61 @@ use scenarios::schedule::Schedule;
 use scenarios::{Scenario, Seeds};
 use serde::{Deserialize, Serialize};
 
-/// Everything that repeats a run, and what it must come to.
+/// The inputs needed to reproduce a run, and its expected result.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Record {
-    /// The build that ran it, for people: version and commit.
+    /// Version and commit of the build that ran it, for display.
     pub build: String,
-    /// What was there.
+    /// The scenario.
     pub scenario: Scenario,
-    /// The seeds of every stream of chance.
+    /// The seeds of all RNG streams.
     pub seeds: Seeds,
-    /// What happened to it: the schedule of the scenario file, or the one drawn from the seed.
+    /// The fault schedule, from the scenario file or generated from the seed.
     pub schedule: Schedule,
-    /// The run's fingerprint, each virtual second, in the order of time.
+    /// The run's fingerprint at each simulated second, in time order.
     pub checkpoints: Vec<Checkpoint>,
-    /// How it ended.
+    /// The run's outcome.
     pub outcome: Outcome,
 }
 
 /// The fingerprint of a run up to a moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Checkpoint {
-    /// All events up to and including this moment.
+    /// The checkpoint covers all events up to and including this time.
     pub at: Instant,
-    /// How many those are.
+    /// Number of those events.
     pub events: u64,
     /// The rolling fingerprint over them.
     pub fingerprint: u64,
 }
 
-/// How a run ended.
+/// The outcome of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outcome {
-    /// When.
+    /// End time.
     pub ended: Instant,
-    /// How many events there were.
+    /// Total number of events.
     pub events: u64,
     /// The fingerprint over all of them.
     pub fingerprint: u64,
-    /// The law that was broken first, or else the first expectation that was not met.
+    /// The first violated invariant, or else the first failed expectation.
     pub violation: Option<BrokenLaw>,
 }
 
-/// What a run broke first.
+/// The first violation of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BrokenLaw {
-    /// The law's name in the catalogue, or the expectation's word in the scenario file.
+    /// The invariant's id, or the expectation's key in the scenario file.
     pub law: String,
-    /// When.
+    /// Time of the violation.
     pub at: Instant,
-    /// What was wrong.
+    /// Description of the violation.
     pub what: String,
 }
 
 impl BrokenLaw {
-    /// What was wrong, without numbers: `broker3` and `broker1` break a law in the same way.
+    /// Returns the description with its numbers masked, so that the same failure on `broker3` and `broker1` compares
+    /// equal.
     pub fn signature(&self) -> String {
         let mut out = String::new();
         let mut characters = self.what.chars().peekable();
@@ -68,10 +69,10 @@ impl BrokenLaw {
                 continue;
             }
             out.push('#');
-            // Decimals and hexadecimals are one number, and so are the parts of `topic-0-3` and `1.5`.
+            // Treat a decimal fraction or a hexadecimal number as one number.
             while characters.next_if(|next| next.is_ascii_hexdigit() || *next == '.').is_some() {}
         }
-        // A list is as good as its first element.
+        // Collapse lists and names such as `topic-0-3` to one number.
         for separator in [", ", "-", ","] {
             let pair = format!("#{separator}#");
             while out.contains(&pair) {

@@ -1,4 +1,4 @@
-//! What a simulator must offer so that records can be verified and, later, shrunk.
+//! The interface through which records are replayed and shrunk.
 
 use std::ops::ControlFlow;
 
@@ -7,13 +7,13 @@ use scenarios::{Scenario, Seeds};
 
 use crate::record::{Checkpoint, Outcome};
 
-/// Something that can run a scenario.
+/// A simulator that can run a scenario.
 pub trait Subject {
-    /// Why a run could not be made at all.
+    /// The reason why a scenario could not be run.
     type Error;
 
-    /// Runs `scenario` with `seeds` and exactly `schedule`, reporting each checkpoint as it passes. A `Break` stops the run;
-    /// the outcome then tells of the run so far.
+    /// Runs `scenario` with `seeds` and exactly `schedule`, reporting each checkpoint as it passes. A `Break` stops the
+    /// run, and the outcome then covers the run so far.
     ///
     /// # Errors
     /// The scenario cannot be run.

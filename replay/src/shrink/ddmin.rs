@@ -1,12 +1,12 @@
 //! Delta debugging: Zeller and Hildebrandt, *Simplifying and Isolating Failure-Inducing Input*, IEEE TSE 28(2), 2002.
 
-/// The smallest part of `items` that `first` still accepts: no single item can go (1-minimal), in the order of `items`.
+/// Reduces `items` to a 1-minimal subsequence that `first` still accepts: no single item can be removed.
 ///
-/// `first` gets candidates and returns the position of the first that is accepted. `items` as a whole is taken to be accepted.
-/// If acceptance is not monotone, the result is 1-minimal all the same, though there may be smaller ones.
+/// `first` receives candidates and returns the index of the first that it accepts. The whole of `items` is assumed to
+/// be accepted. If acceptance is not monotone, the result is still 1-minimal, but smaller ones may exist.
 ///
 /// # Errors
-/// Those of `first`; what had been reached by then is in `items`.
+/// Errors of `first`. `items` then holds the best result so far.
 pub fn ddmin<T: Clone, E>(
     items: &mut Vec<T>,
     mut first: impl FnMut(&[Vec<T>]) -> Result<Option<usize>, E>,

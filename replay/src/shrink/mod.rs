@@ -1,16 +1,16 @@
-//! Makes a failing run small: fewer faults, hosts, clients and partitions, shorter and simpler faults, fewer settings, while the
-//! same law breaks.
+//! Minimises a failing run while it still violates the same invariant: fewer faults, hosts, clients, partitions and
+//! settings, and shorter and simpler faults.
 //!
-//! [`shrink`] takes a [`Case`] and gives a smaller one. Each pass proposes candidates, the [`trial`]s say which is the first that
-//! still breaks the law, and passes are repeated until none finds anything. The last pass takes out every single fault, host and
-//! client once more and lets each run go on to its very end: what is left is 1-minimal.
+//! [`shrink`] reduces a [`Case`]. Each pass proposes candidates, [`trial`] finds the first that still fails, and the
+//! passes repeat until none makes progress. The last pass removes each single fault, host and client and runs every
+//! candidate to the end, so the result is 1-minimal.
 //!
-//! A candidate counts if it breaks the law with the seeds of the case. A run that hangs on one race would pass that test and
-//! fail after any change of code; so in the end the smallest case is disturbed, and if it does not stand that, shrinking begins
-//! anew from the smallest case on the way that does, and accepts only what does ([`robust`]).
+//! A candidate is accepted if it fails with the case's seeds. A failure that depends on one race would meet that test
+//! but disappear after any code change. The smallest case is therefore perturbed at the end. If it no longer fails,
+//! shrinking restarts from the smallest earlier case that does, and accepts only robust candidates ([`robust`]).
 //!
-//! Deterministic: the result depends on case, target and number of runs allowed, not on threads or time, unless the budget's
-//! clock cuts it off, which [`Shrunk::cut`] tells.
+//! The result depends only on the case, the target and the run budget, not on threads or timing, unless the time budget
+//! expires, which [`Shrunk::cut`] reports.
 
 mod ddmin;
 mod passes;
@@ -36,29 +36,29 @@ use crate::record::{BrokenLaw, Record};
 use crate::subject::Subject;
 use trial::{Spent, Trials};
 
-/// How much later than in the smallest case so far a candidate may break the law. A run that comes later is given up, except in
-/// the last pass.
+/// Time by which a candidate may fail later than the current smallest case before its run is abandoned. The last pass
+/// has no limit.
 const PATIENCE: Span = Span::from_secs(30);
-/// Seeds that the smallest case is tried with in the end.
+/// Number of other seeds with which the smallest case is finally tried.
 const OTHER_SEEDS: u64 = 10;
 
 /// A failing run to be shrunk.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Case {
-    /// What is there, with every fault written out and no chaos profile.
+    /// The scenario, with every fault listed explicitly and no chaos profile.
     pub scenario: Scenario,
     /// The seeds.
     pub seeds: Seeds,
 }
 
 impl Case {
-    /// The case of a scenario, its seeds, and a schedule.
+    /// Creates a case from a scenario, its seeds and a schedule.
     pub fn new(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> Self {
         let mut scenario = scenario.clone();
         let planned = |timed: &Timed| Planned { fault: timed.fault.clone().as_written(), ..timed.planned() };
         scenario.faults = schedule.faults.iter().map(planned).collect();
         (scenario.chaos, scenario.demonstrates) = (None, None);
-        // A schedule of a file must end within the fault phase; a drawn one does.
+        // An explicit schedule must end within the fault phase; a generated one already does.
         scenario.phases.faults = scenario.phases.faults.max(schedule.end());
         Self { scenario, seeds }
     }
@@ -70,12 +70,12 @@ impl From<&Record> for Case {
     }
 }
 
-/// What has to stay broken.
+/// The failure to preserve.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Target {
-    /// The law, or the expectation.
+    /// The invariant or expectation.
     pub law: String,
-    /// What was wrong, if that has to stay the same too, numbers aside.
+    /// The message's signature, if that must also stay the same.
     pub signature: Option<String>,
     /// The seeds of every run.
     pub seeds: Seeds,
@@ -87,13 +87,13 @@ impl Target {
     }
 }
 
-/// How much may be tried.
+/// Limits on the search.
 pub struct Budget<'a> {
-    /// At most this many runs; `None` is no bound.
+    /// Maximum number of runs; `None` for no limit.
     pub runs: Option<u64>,
-    /// Whether time is up. It is asked often, from several threads.
+    /// Returns whether time is up. Called often, from several threads.
     pub over: &'a (dyn Fn() -> bool + Sync),
-    /// Runs at a time, at least 1.
+    /// Number of parallel runs, at least 1.
     pub jobs: usize,
 }
 
@@ -103,7 +103,7 @@ impl Budget<'_> {
     }
 }
 
-/// Who is told how it goes. Called from several threads.
+/// Receives progress reports, from several threads.
 pub trait Watcher: Sync {
     /// A run has ended.
     fn ran(&self) {}
@@ -111,32 +111,32 @@ pub trait Watcher: Sync {
     fn found(&self, _pass: &str, _size: &Size, _runs: u64) {}
 }
 
-/// Nobody.
+/// Ignores progress.
 impl Watcher for () {}
 
-/// What shrinking came to.
+/// The result of shrinking.
 #[derive(Clone, Debug)]
 pub struct Shrunk {
     /// The smallest case.
     pub case: Case,
-    /// What it breaks.
+    /// Its violation.
     pub broken: BrokenLaw,
-    /// What the case given broke.
+    /// The original case's violation.
     pub original: BrokenLaw,
     /// Runs that were needed. The same for any number of threads.
     pub runs: u64,
-    /// Runs that were made ahead and turned out not to be needed.
+    /// Speculative runs that were discarded.
     pub wasted: u64,
-    /// Single faults, hosts and clients that the last pass took out in vain, each run to its end. `None` if the budget ended
-    /// before.
+    /// The single removals that the last pass tried without success, each run to the end. `None` if the budget ran out
+    /// first.
     pub minimal: Option<Minimal>,
-    /// How it stands disturbances; `None` if the budget ended before.
+    /// Robustness to perturbations; `None` if the budget ran out first.
     pub robustness: Option<Robustness>,
-    /// Whether the budget ended before nothing was left to try.
+    /// Whether the budget ran out before the search was complete.
     pub cut: bool,
 }
 
-/// What the last pass took out, one at a time and in vain.
+/// Numbers of single removals that the last pass tried without success.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Minimal {
     /// Faults.
@@ -145,18 +145,18 @@ pub struct Minimal {
     pub hosts: usize,
     /// Clients.
     pub clients: usize,
-    /// Whether a removal was in vain also where the law still broke, but not under every disturbance.
+    /// Whether a removal was also rejected if it still failed, but not under every perturbation.
     pub robustly: bool,
 }
 
-/// The case does not break the law, or the budget ended before that was seen.
+/// The case does not violate the target, or the budget ran out before it did.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NotFailing;
 
 /// Shrinks a case.
 ///
 /// # Errors
-/// The case does not break the law.
+/// The case does not violate the target.
 pub fn shrink<S: Subject + Sync>(
     case: &Case,
     target: &Target,
@@ -189,13 +189,13 @@ pub fn shrink<S: Subject + Sync>(
     })
 }
 
-/// The smallest case so far, and how it came about.
+/// The state of the search.
 struct Shrinker<'a, S> {
     trials: Trials<'a, S>,
     watcher: &'a dyn Watcher,
-    /// Cases that break the law, each smaller than the one before.
+    /// Failing cases, each smaller than the previous one.
     trail: Vec<(Scenario, BrokenLaw)>,
-    /// Printed forms of what was accepted, so that no pass leads back.
+    /// YAML of every accepted case, to prevent cycles.
     seen: BTreeSet<String>,
     minimal: Option<Minimal>,
     robustness: Option<Robustness>,
@@ -213,7 +213,7 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
         Ok(())
     }
 
-    /// Repeats all passes until none finds anything, and then takes everything out once more without a time limit.
+    /// Repeats all passes until none makes progress, then tries every single removal without a time limit.
     fn reach_fixpoint(&mut self) -> Result<(), Spent> {
         loop {
             while self.all_passes()? {}
@@ -238,14 +238,14 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
         &self.trail.last().expect("the trail begins with the case given").1
     }
 
-    /// Takes a case for the smallest so far.
+    /// Makes a case the current smallest.
     fn accept(&mut self, pass: &str, scenario: Scenario, broken: BrokenLaw) {
         self.seen.insert(scenario.to_yaml());
         self.watcher.found(pass, &Size::of(&scenario), self.trials.runs);
         self.trail.push((scenario, broken));
     }
 
-    /// The first candidate that breaks the law becomes the smallest case so far. Returns its position.
+    /// Accepts the first failing candidate and returns its index.
     fn first(&mut self, pass: &str, candidates: &[Scenario]) -> Result<Option<usize>, Spent> {
         self.trials.limit = self.broken().at + PATIENCE;
         let Some(found) = self.trials.first(candidates)? else { return Ok(None) };
@@ -253,8 +253,8 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
         Ok(Some(found.index))
     }
 
-    /// Tries what `propose` makes of the smallest case so far, again and again. After a success it goes on at the same position,
-    /// where something else stands now. True if anything was found.
+    /// Repeatedly tries the candidates that `propose` derives from the current smallest case. After a success it
+    /// continues at the same index of the new candidates. Returns whether it made progress.
     fn pass(&mut self, name: &str, propose: impl Fn(&Scenario, &BrokenLaw) -> Vec<Scenario>) -> Result<bool, Spent> {
         let (mut position, mut any) = (0, false);
         loop {

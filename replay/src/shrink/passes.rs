@@ -1,4 +1,4 @@
-//! What shrinking tries, in the order in which it pays: what makes every later run cheaper comes first.
+//! The shrinking passes. Those that make all later runs cheaper come first.
 
 use models::id::{ClusterId, ProcessId, TopicPartition};
 use scenarios::Scenario;
@@ -11,10 +11,10 @@ use super::{Minimal, Shrinker, ddmin};
 use crate::subject::Subject;
 
 impl<S: Subject + Sync> Shrinker<'_, S> {
-    /// Every pass once. True if any found anything.
+    /// Runs every pass once. Returns whether any made progress.
     pub(super) fn all_passes(&mut self) -> Result<bool, Spent> {
         let before = self.trail.len();
-        self.pass("what comes too late", super::times::forget_the_future)?;
+        self.pass("faults after the violation", super::times::forget_the_future)?;
         self.pass("clusters", |scenario, _| clusters(scenario))?;
         self.pass("traffic", |scenario, _| in_clusters(scenario, traffic))?;
         self.faults()?;
@@ -73,7 +73,7 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
         })
     }
 
-    /// The smallest case without each single fault, host and client, and how many of each there are.
+    /// Returns the current case with each single fault, host and client removed, and how many of each there are.
     pub(super) fn single_removals(&self) -> (Minimal, Vec<Scenario>) {
         let scenario = self.current();
         let without_fault = |index| {
@@ -94,12 +94,12 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
     }
 }
 
-/// Without each of several clusters.
+/// Returns the scenario with each cluster removed in turn.
 fn clusters(scenario: &Scenario) -> Vec<Scenario> {
     scenario.cluster_ids().filter_map(|cluster| scenario.without(&Removal::cluster(cluster))).collect()
 }
 
-/// What `forms` makes of each cluster in turn.
+/// Applies a candidate generator to each cluster in turn.
 fn in_clusters(scenario: &Scenario, forms: fn(&Scenario) -> Vec<Scenario>) -> Vec<Scenario> {
     let of = |cluster| forms(&scenario.seen_from(cluster)).into_iter().map(|form| form.seen_from(scenario.cluster_id));
     scenario.cluster_ids().flat_map(of).collect()
@@ -139,7 +139,7 @@ fn traffic(scenario: &Scenario) -> Vec<Scenario> {
     forms
 }
 
-/// Roles are of partitions that exist.
+/// Clamps `LeaderOf` selectors to partitions that still exist.
 fn keep_leaders_in_range(scenario: &mut Scenario) {
     let (topics, partitions) = (scenario.workload.topics, scenario.workload.partitions);
     let fit = |partition: &mut TopicPartition| {
@@ -169,8 +169,8 @@ fn clients(scenario: &Scenario) -> impl Iterator<Item = ProcessId> {
     scenario.deployment().processes.into_iter().filter(move |process| is_client(process)).map(|process| process.id)
 }
 
-/// Without each host. Where brokers become too few, replicas and `min.insync.replicas` fall in the same step; and as another
-/// step they fall even if there are enough.
+/// Returns the scenario with each host removed in turn. If too few brokers remain, the replication factor and
+/// `min.insync.replicas` are lowered too; otherwise a separate candidate lowers them.
 fn hosts(scenario: &Scenario) -> Vec<Scenario> {
     let mut forms = Vec::new();
     for host in scenario.topology.host_ids() {
@@ -189,7 +189,7 @@ fn replicas(scenario: &Scenario) -> Vec<Scenario> {
     [false, true].into_iter().filter_map(|keep_min_isr| scenario.with_fewer_replicas(keep_min_isr)).collect()
 }
 
-/// Each fault in simpler words.
+/// Returns the scenario with each fault simplified in turn.
 fn simpler(scenario: &Scenario) -> Vec<Scenario> {
     let mut forms = Vec::new();
     for (index, planned) in scenario.faults.iter().enumerate() {

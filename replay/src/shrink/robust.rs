@@ -1,4 +1,4 @@
-//! Whether a case stands an unrelated change: somebody more in the cluster, with streams of chance of its own.
+//! Tests whether a case still fails after an unrelated change: extra clients with their own RNG streams.
 
 use models::id::HostId;
 use models::time::{Instant, Span};
@@ -9,17 +9,17 @@ use super::Shrinker;
 use super::trial::Spent;
 use crate::subject::Subject;
 
-/// How a case stands disturbances.
+/// A case's robustness to perturbations.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Robustness {
-    /// Of the scenarios of [`disturbed`], whether all break the law.
+    /// Whether all scenarios from [`disturbed`] still fail.
     pub stands: bool,
-    /// With how many other seeds the law breaks, of how many.
+    /// Number of other seeds that also fail, and the number tried.
     pub seeds: (usize, usize),
 }
 
-/// Copies of a scenario that differ in something unrelated: an application more that has a session with ZooKeeper and hardly
-/// uses it, and two of them. Where there is no ZooKeeper, it is a consumer more.
+/// Returns two perturbed copies of a scenario, with one and with two extra, nearly idle ZooKeeper clients. Without
+/// ZooKeeper, the extra clients are consumers.
 pub fn disturbed(scenario: &Scenario) -> Vec<Scenario> {
     let clients = scenario.workload.consumers.iter().map(|group| group.host);
     let clients = clients.chain(scenario.workload.sessions.iter().map(|group| group.host));
@@ -39,7 +39,7 @@ pub fn disturbed(scenario: &Scenario) -> Vec<Scenario> {
     vec![with(1), with(2)]
 }
 
-/// With one consumer more, and with two.
+/// Returns copies with one and with two extra consumers.
 fn with_readers(scenario: &Scenario, host: HostId) -> Vec<Scenario> {
     let with = |count| {
         let mut scenario = scenario.clone();
@@ -51,8 +51,8 @@ fn with_readers(scenario: &Scenario, host: HostId) -> Vec<Scenario> {
 }
 
 impl<S: Subject + Sync> Shrinker<'_, S> {
-    /// If the smallest case does not stand disturbances, begins anew from the smallest on the way that does. If none does, the
-    /// smallest stays as it is.
+    /// If the smallest case is not robust, restarts from the smallest earlier case that is. If there is none, keeps the
+    /// smallest.
     pub(super) fn make_robust(&mut self) -> Result<(), Spent> {
         self.trials.also_under(disturbed);
         self.trials.limit = Instant::MAX;

@@ -1,4 +1,4 @@
-//! How large a case is, in the figures that shrinking is about.
+//! The size of a case, in the dimensions that shrinking reduces.
 
 use models::time::Span;
 use scenarios::Scenario;
@@ -14,19 +14,19 @@ pub struct Size {
     pub brokers: usize,
     /// ZooKeeper servers.
     pub zookeepers: usize,
-    /// Controllers of KRaft mode.
+    /// KRaft controllers.
     pub controllers: usize,
     /// Producers, consumers, and applications with a ZooKeeper session.
     pub clients: usize,
     /// Partitions of all topics.
     pub partitions: u32,
-    /// Replicas of each.
+    /// Replication factor.
     pub replicas: u16,
-    /// Records a second.
+    /// Records per second.
     pub records_per_second: u32,
-    /// The fault phase.
+    /// Length of the fault phase.
     pub phase: Span,
-    /// All durations of faults together.
+    /// Total duration of all faults.
     pub faulty: Span,
     /// Settings that are not the default.
     pub settings: usize,
@@ -50,7 +50,7 @@ impl Size {
         all.reduce(add).expect("a scenario has a cluster")
     }
 
-    /// Of the world, and of the cluster that the scenario is seen from.
+    /// Returns the size of the current cluster, with the faults and hosts of the whole scenario.
     fn of_cluster(scenario: &Scenario) -> Self {
         let workload = &scenario.workload;
         let consumers: usize = workload.consumers.iter().map(|group| usize::from(group.count)).sum();

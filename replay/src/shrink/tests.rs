@@ -1,4 +1,4 @@
-//! Shrinking against laws that are made up, so that the smallest case is known.
+//! Tests shrinking with fake invariants, for which the smallest case is known.
 
 use std::convert::Infallible;
 use std::ops::ControlFlow;
@@ -12,7 +12,7 @@ use scenarios::{Scenario, Seeds};
 use super::*;
 use crate::record::{Checkpoint, Outcome};
 
-/// Breaks a law whenever the scenario satisfies a predicate, at the end of the last fault.
+/// Reports a violation at the end of the last fault if the scenario satisfies a predicate.
 struct Fake<P> {
     breaks: P,
     runs: AtomicU64,
@@ -66,7 +66,7 @@ fn target() -> Target {
 
 fn shrink_with(subject: &(impl Subject + Sync), jobs: usize, runs: Option<u64>) -> Shrunk {
     let budget = Budget { runs, over: &|| false, jobs };
-    shrink(&case(), &target(), subject, &budget, &()).expect("the case breaks the law")
+    shrink(&case(), &target(), subject, &budget, &()).expect("the case fails")
 }
 
 fn kills(scenario: &Scenario) -> usize {
@@ -108,7 +108,7 @@ fn ddmin_is_1_minimal_where_less_is_not_always_better() {
 }
 
 #[test]
-fn nothing_is_left_but_what_the_law_needs() {
+fn only_what_the_violation_needs_is_left() {
     let needs = |scenario: &Scenario| {
         let long = |fault: &Planned| fault.duration >= Span::from_secs(2);
         let kill = |fault: &&Planned| matches!(fault.fault, Fault::Kill { .. }) && long(fault);
@@ -152,20 +152,20 @@ fn a_scenario_is_run_once_and_a_budget_of_runs_is_kept() {
     assert!(shrunk.runs <= 15, "{}", shrunk.runs);
     let whole = Fake::new(|scenario: &Scenario| kills(scenario) >= 3);
     let shrunk = shrink_with(&whole, 1, None);
-    // The seeds that are tried in the end are no part of the search.
+    // The final runs with other seeds are not counted.
     assert_eq!(whole.runs.load(Ordering::Relaxed), shrunk.runs + OTHER_SEEDS);
 }
 
 #[test]
 fn a_fragile_case_is_given_up_for_a_robust_one() {
-    // One fault is enough as long as nobody else has a session with ZooKeeper; two are in any case.
+    // One fault suffices if there is no extra ZooKeeper session; two always do.
     let breaks =
         |scenario: &Scenario| kills(scenario) >= 2 || kills(scenario) == 1 && scenario.workload.sessions.is_empty();
     let shrunk = shrink_with(&Fake::new(breaks), 2, None);
     assert_eq!(shrunk.case.scenario.faults.len(), 2);
     assert!(shrunk.robustness.is_some_and(|robustness| robustness.stands));
     assert!(shrunk.minimal.is_some_and(|minimal| minimal.robustly));
-    // And where nothing is robust the smallest stays, and is called fragile.
+    // If no case is robust, the smallest is kept and reported as fragile.
     let breaks = |scenario: &Scenario| kills(scenario) >= 1 && scenario.workload.sessions.is_empty();
     let shrunk = shrink_with(&Fake::new(breaks), 2, None);
     assert_eq!(shrunk.case.scenario.faults.len(), 1);
@@ -173,7 +173,7 @@ fn a_fragile_case_is_given_up_for_a_robust_one() {
 }
 
 #[test]
-fn another_law_or_another_signature_does_not_count() {
+fn another_invariant_or_another_signature_does_not_count() {
     let case = case();
     let subject = Fake::new(|_: &Scenario| true);
     let budget = Budget { runs: None, over: &|| false, jobs: 1 };

@@ -1,4 +1,4 @@
-//! When faults begin and how long they last.
+//! Shrinking passes for the start times and durations of faults.
 
 use models::time::{Instant, Span};
 use scenarios::Scenario;
@@ -11,14 +11,14 @@ use crate::subject::Subject;
 
 /// The shortest fault that is tried, and the finest round time.
 const SHORTEST: Span = Span::from_ms(10);
-/// Digits of the durations that are tried: close enough to be useful, and round.
+/// Leading digits of the durations that are tried: round, but close enough together to be useful.
 const DIGITS: [u64; 8] = [10, 15, 20, 30, 40, 50, 60, 80];
 /// Round times.
 const GRIDS: [Span; 5] =
     [Span::from_secs(10), Span::from_secs(1), Span::from_ms(500), Span::from_ms(100), Span::from_ms(10)];
 const SECOND: Span = Span::from_secs(1);
 
-/// Without what would happen after the law breaks.
+/// Returns candidates without the faults that come after the violation.
 pub(super) fn forget_the_future(scenario: &Scenario, broken: &BrokenLaw) -> Vec<Scenario> {
     let start = Instant::ZERO + scenario.phases.warm_up;
     if broken.at <= start {
@@ -35,7 +35,7 @@ pub(super) fn forget_the_future(scenario: &Scenario, broken: &BrokenLaw) -> Vec<
     vec![shorter, form]
 }
 
-/// A shorter fault phase: up to the end of the last fault, or to the moment at which the law breaks.
+/// Returns candidates whose fault phase ends with the last fault, or at the violation.
 pub(super) fn horizon(scenario: &Scenario, broken: &BrokenLaw) -> Vec<Scenario> {
     let last = scenario.faults.iter().map(Planned::last_event).max().unwrap_or(Span::ZERO);
     let start = Instant::ZERO + scenario.phases.warm_up;
@@ -50,7 +50,7 @@ pub(super) fn horizon(scenario: &Scenario, broken: &BrokenLaw) -> Vec<Scenario> 
     ends.into_iter().filter(|end| *end < now && *end > Span::ZERO).map(with).collect()
 }
 
-/// All faults earlier, or all from one on: up to where the one before begins or ends, or half way.
+/// Returns candidates that move a fault and all later ones earlier: to the previous fault's start or end, or half way.
 pub(super) fn earlier(scenario: &Scenario) -> Vec<Scenario> {
     let mut forms = Vec::new();
     let mut previous = [Span::ZERO; 2];
@@ -70,7 +70,7 @@ pub(super) fn earlier(scenario: &Scenario) -> Vec<Scenario> {
     forms
 }
 
-/// Beginnings and durations in rounder numbers, the roundest first.
+/// Returns candidates with rounder start times and durations, the roundest first.
 pub(super) fn rounder(scenario: &Scenario) -> Vec<Scenario> {
     let mut forms = Vec::new();
     for index in 0..scenario.faults.len() {
@@ -78,7 +78,7 @@ pub(super) fn rounder(scenario: &Scenario) -> Vec<Scenario> {
             let mut form = scenario.clone();
             (form.faults[index].at, form.faults[index].duration) = (at, duration);
             form.phases.faults = form.phases.faults.max(up(form.faults[index].last_event(), SECOND));
-            // In a file faults may stand in any order; in a small one they stand in that of their beginnings.
+            // Files allow any order, but a shrunk scenario lists its faults by start time.
             form.faults.sort_by_key(|fault| fault.at);
             forms.push(form);
         };
@@ -95,7 +95,7 @@ pub(super) fn rounder(scenario: &Scenario) -> Vec<Scenario> {
     forms
 }
 
-/// One or two digits.
+/// Returns whether a duration has at most two significant digits.
 fn is_short_to_write(span: Span) -> bool {
     let mut value = span.as_ns();
     while value > 0 && value.is_multiple_of(10) {
@@ -127,13 +127,13 @@ fn ladder(span: Span) -> Vec<Span> {
 }
 
 impl<S: Subject + Sync> Shrinker<'_, S> {
-    /// Makes each fault as short as the law lets it be, by a search over round durations.
+    /// Shortens each fault as far as the case still fails, by searching over round durations.
     pub(super) fn durations(&mut self) -> Result<(), Spent> {
         for index in 0..self.current().faults.len() {
             let (fault, phase) = (&self.current().faults[index], self.current().phases.faults);
             let mut rungs = ladder(if fault.is_permanent() { phase - fault.at } else { fault.duration });
             while !rungs.is_empty() {
-                // Two probes at a time, the shorter one first: they can be run side by side.
+                // Try two durations at once, the shorter first, so that they can run in parallel.
                 let probes = [rungs.len() / 3, rungs.len() * 2 / 3];
                 let candidates = probes.map(|probe| {
                     let mut form = self.current().clone();

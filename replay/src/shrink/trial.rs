@@ -1,7 +1,7 @@
-//! Trying candidates: several at a time, each once, and the first in order that breaks the law wins.
+//! Runs candidates in parallel, each at most once. The first in list order that fails is chosen.
 //!
-//! What comes out does not depend on the number of threads: of a list of candidates everything before the winner has been
-//! tried to its end, and what was tried behind it counts only once it is asked for.
+//! The result does not depend on the number of threads: every candidate before the chosen one is run to completion, and
+//! speculative runs after it are counted only when they are needed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -20,35 +20,35 @@ use crate::subject::Subject;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Spent;
 
-/// A candidate as the cache knows it: a scenario in its recorded form.
+/// Cache key of a candidate: its serialised scenario.
 type Key = Vec<u8>;
 
-/// What a run came to.
+/// The cached result of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Known {
-    /// It broke the law.
+    /// It violated the target.
     Breaks(BrokenLaw),
-    /// It did not, up to this moment; [`Instant::MAX`] is its end.
+    /// It had not violated the target by this time; [`Instant::MAX`] means that it ran to the end.
     Holds(Instant),
 }
 
-/// What trying a candidate came to.
+/// The result of trying a candidate.
 #[derive(Clone, Debug)]
 struct Tried {
-    /// How it breaks the law, if it does.
+    /// Its violation, if any.
     broken: Option<BrokenLaw>,
     /// The runs that this took, in order.
     runs: Vec<(Key, Known)>,
 }
 
-/// A candidate that breaks the law.
+/// A failing candidate.
 #[derive(Clone, Debug)]
 pub(super) struct Found {
     /// Its position in the list.
     pub(super) index: usize,
     /// The candidate.
     pub(super) scenario: Scenario,
-    /// What it broke.
+    /// Its violation.
     pub(super) broken: BrokenLaw,
 }
 
@@ -58,17 +58,17 @@ pub(super) struct Trials<'a, S> {
     target: &'a Target,
     budget: &'a Budget<'a>,
     watcher: &'a dyn Watcher,
-    /// Disturbed copies of a candidate that have to break the law as well.
+    /// Generates perturbed copies of a candidate, which must also fail.
     disturb: Option<fn(&Scenario) -> Vec<Scenario>>,
-    /// Runs that were needed, by what they ran.
+    /// Results of the runs that were needed.
     known: BTreeMap<Key, Known>,
-    /// Runs that nobody has asked for yet.
+    /// Results of speculative runs that have not been needed yet.
     ahead: BTreeMap<Key, Known>,
-    /// How many runs were needed. The same for any number of threads.
+    /// Number of runs that were needed. The same for any number of threads.
     pub(super) runs: u64,
-    /// Runs that were made and not needed.
+    /// Number of speculative runs.
     pub(super) wasted: u64,
-    /// Runs that were told to break off at this moment count as unbroken.
+    /// Runs are stopped at this time and then count as passing.
     pub(super) limit: Instant,
 }
 
@@ -88,17 +88,17 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
         }
     }
 
-    /// From now on a candidate counts only if it breaks the law under every disturbance as well.
+    /// Requires future candidates to also fail under every perturbation.
     pub(super) fn also_under(&mut self, disturb: fn(&Scenario) -> Vec<Scenario>) {
         self.disturb = Some(disturb);
     }
 
-    /// Whether candidates have to stand disturbances.
+    /// Returns whether candidates must also fail under perturbations.
     pub(super) fn is_disturbed(&self) -> bool {
         self.disturb.is_some()
     }
 
-    /// The first candidate that breaks the law. Candidates that no scenario file could say are passed over.
+    /// Returns the first failing candidate. Skips candidates that are not valid scenarios.
     pub(super) fn first(&mut self, candidates: &[Scenario]) -> Result<Option<Found>, Spent> {
         let tried = self.try_all(candidates);
         let mut found = Ok(None);
@@ -131,7 +131,7 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
         found
     }
 
-    /// How often a scenario breaks the law with each of these seeds; none of them counts as tried.
+    /// Returns how many of these seeds make the scenario fail. These runs do not count against the budget.
     pub(super) fn with_seeds(&self, scenario: &Scenario, seeds: &[Seeds]) -> usize {
         let next = AtomicUsize::new(0);
         let hits = AtomicUsize::new(0);
@@ -178,7 +178,7 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
         done.into_inner().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Tries a candidate and its disturbed copies, until one does not break the law. `None` if it was beaten meanwhile.
+    /// Tries a candidate and its perturbed copies until one passes. Returns `None` if it was cancelled.
     fn try_one(&self, candidate: &Scenario, beaten: &dyn Fn() -> bool) -> Option<Tried> {
         let mut tried = Tried { broken: None, runs: Vec::new() };
         if !candidate.is_sound() {
@@ -204,7 +204,7 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
         Some(tried)
     }
 
-    /// What is known of a scenario, as far as it answers whether the law breaks by the limit.
+    /// Returns the cached result, if it shows whether the scenario fails within the time limit.
     fn cached(&self, key: &Key) -> Option<Known> {
         let known = self.known.get(key).or_else(|| self.ahead.get(key))?;
         match known {
@@ -214,7 +214,7 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
         }
     }
 
-    /// Runs a scenario. `None` if it was beaten meanwhile.
+    /// Runs a scenario. Returns `None` if the run was cancelled.
     fn run(&self, scenario: &Scenario, seeds: Seeds, limit: Instant, beaten: &dyn Fn() -> bool) -> Option<Known> {
         let schedule = Schedule::new(scenario.faults.clone());
         let (mut late, mut given_up) = (false, false);
@@ -227,7 +227,7 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
         if given_up {
             return None;
         }
-        // What cannot be run breaks no law.
+        // A scenario that cannot be run does not count as failing.
         let broken = outcome.ok().and_then(|outcome| outcome.violation);
         Some(match broken.filter(|broken| self.target.is_met(broken)) {
             Some(broken) if !late => Known::Breaks(broken),
@@ -237,5 +237,5 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
 }
 
 fn key(scenario: &Scenario) -> Key {
-    bincode::serde::encode_to_vec(scenario, bincode::config::standard()).expect("a scenario has a recorded form")
+    bincode::serde::encode_to_vec(scenario, bincode::config::standard()).expect("a scenario can be serialised")
 }

@@ -1,4 +1,4 @@
-//! Several clusters of one world, told and judged each by itself.
+//! Per-cluster timelines and metrics for scenarios with several clusters.
 
 use models::id::ClusterId;
 use models::observation::{Family, Observation, Observed};
@@ -13,16 +13,16 @@ use crate::impact::Impact;
 use crate::verdict::judge::Judgement;
 use crate::verdict::mirrors::MirrorVerdict;
 
-/// One `T` for each cluster, by [`ClusterId`]. It sees what was observed in its cluster, and what the engine does to the world.
+/// One `T` per cluster, by [`ClusterId`]. Each receives its cluster's observations and the global ones, such as faults.
 #[derive(Clone, Debug)]
 pub struct Apart<T> {
     clusters: Vec<T>,
-    /// Where each process belongs, and whether it is a mirror's worker.
+    /// Each process's cluster, and whether it is a mirror worker.
     of: Vec<(ClusterId, bool)>,
 }
 
 impl<T> Apart<T> {
-    /// One for each cluster of the deployment.
+    /// Creates one `T` for each cluster of the deployment.
     pub fn new(deployment: &Deployment, make: impl FnMut(ClusterId) -> T) -> Self {
         let is_mirror = |process: &Process| matches!(process.kind, ProcessKind::Mirror { .. });
         let of: Vec<_> = deployment.processes.iter().map(|process| (process.cluster, is_mirror(process))).collect();
@@ -30,7 +30,7 @@ impl<T> Apart<T> {
         Self { clusters: (0..=last).map(ClusterId).map(make).collect(), of }
     }
 
-    /// Gives an observation to `take` with everybody whom it concerns.
+    /// Calls `take` with the observation for each cluster that it concerns.
     pub fn show(&mut self, seen: &Observed, mut take: impl FnMut(&mut T, &Observed)) {
         if let [only] = self.clusters.as_mut_slice() {
             return take(only, seen);
@@ -39,8 +39,8 @@ impl<T> Apart<T> {
             return self.clusters.iter_mut().for_each(|one| take(one, seen));
         }
         let (cluster, is_mirror) = self.of.get(usize::from(seen.process.0)).copied().unwrap_or_default();
-        // A worker's clients are of two clusters. What they tell is for those who look at the mirror, but for the positions that it gives to
-        // groups of its target.
+        // A worker has clients in two clusters. Their observations concern only the mirror, except for the offsets that
+        // it commits for groups at the target.
         let is_of_two = matches!(seen.what.family(), Family::Client | Family::Group);
         if is_mirror && is_of_two && !matches!(seen.what, Observation::Commit { .. }) {
             return;
@@ -50,28 +50,28 @@ impl<T> Apart<T> {
         }
     }
 
-    /// That of a cluster; of the first if there is none of that number.
+    /// Returns a cluster's value, or the first if there is no such cluster.
     pub fn of(&self, cluster: ClusterId) -> &T {
         self.clusters.get(usize::from(cluster.0)).unwrap_or(&self.clusters[0])
     }
 
-    /// All, in the order of the clusters.
+    /// Returns all values, in cluster order.
     pub fn all(&self) -> &[T] {
         &self.clusters
     }
 
-    /// All, in the order of the clusters.
+    /// Returns all values mutably, in cluster order.
     pub fn all_mut(&mut self) -> &mut [T] {
         &mut self.clusters
     }
 
-    /// All, in the order of the clusters.
+    /// Consumes this and returns all values, in cluster order.
     pub fn into_all(self) -> Vec<T> {
         self.clusters
     }
 }
 
-/// The engine's doings are observed at process 0, whatever cluster that is in.
+/// Returns whether an observation is global. Those are observed at process 0, whichever cluster it is in.
 fn is_of_the_world(what: &Observation) -> bool {
     is_fault(what) || matches!(what, Observation::LastRead)
 }
@@ -80,21 +80,21 @@ fn is_fault(what: &Observation) -> bool {
     matches!(what, Observation::FaultBegin { .. } | Observation::FaultEnd { .. })
 }
 
-/// The story of all clusters.
+/// The timeline of all clusters.
 #[derive(Clone, Debug)]
 pub struct Story {
     clusters: Apart<(ClusterId, Timeline)>,
-    /// By their ids; empty where there is only one.
+    /// Cluster names, by id; empty strings if there is only one cluster.
     names: Vec<String>,
 }
 
 impl Story {
-    /// A story that has not begun.
+    /// Creates an empty timeline.
     pub fn new(deployment: &Deployment) -> Self {
         Self::starting_at(deployment, Instant::ZERO)
     }
 
-    /// The same for a run whose warm-up ends at `start`.
+    /// Creates an empty timeline for a run whose warm-up ends at `start`.
     pub fn starting_at(deployment: &Deployment, start: Instant) -> Self {
         let processes = Names::of(deployment);
         let clusters = Apart::new(deployment, |cluster| (cluster, Timeline::starting_at(processes.clone(), start)));
@@ -102,17 +102,17 @@ impl Story {
         Self { clusters, names }
     }
 
-    /// Takes an observation.
+    /// Handles an observation.
     pub fn observe(&mut self, seen: &Observed) {
         self.clusters.show(seen, |(cluster, timeline), seen| {
-            // A fault is told once.
+            // Report each fault only once.
             if cluster.0 == 0 || !is_fault(&seen.what) {
                 timeline.observe(seen);
             }
         });
     }
 
-    /// Ends the story, with what became of the `mirrors` if that is known by now. Lines come in the order of time.
+    /// Returns the lines in time order, including the lag of `mirrors` if their results are available.
     pub fn finish(self, now: Instant, mirrors: &[MirrorVerdict]) -> Vec<Line> {
         let Self { clusters, names } = self;
         let stories = clusters.into_all().into_iter().zip(&names);
@@ -139,7 +139,7 @@ impl Story {
     }
 }
 
-/// The line with the name of its cluster, unless a process in it says that.
+/// Prefixes a line with its cluster's name, unless a process name in it already shows the cluster.
 fn of_cluster(line: Line, name: &str) -> Line {
     let is_told =
         name.is_empty() || matches!(line.topic, "fault" | "mirror") || line.text.contains(&format!("{name}."));
@@ -159,12 +159,13 @@ fn lines_that_name_no_process_name_their_cluster() {
 }
 
 impl Apart<Figures> {
-    /// Takes an observation.
+    /// Handles an observation.
     pub fn observe(&mut self, seen: &Observed) {
         self.show(seen, Figures::observe);
     }
 
-    /// The figures of all together, and of each of several by itself. `judgements` are those of each, or the only one.
+    /// Returns the combined metrics and, with several clusters, those of each. `judgements` has one result per named
+    /// cluster; otherwise it is empty and `judgement` is used.
     pub fn of_run(
         &self,
         ended: Instant,
@@ -180,12 +181,12 @@ impl Apart<Figures> {
     }
 }
 
-/// The figures of one or more clusters together.
+/// Combines the metrics of one or more clusters.
 pub(crate) fn combine(each: &[Summary]) -> Summary {
     each.iter().cloned().reduce(join).expect("a run has a cluster")
 }
 
-/// Counts add up; of times the worst counts.
+/// Adds the counts and takes the worse of each duration.
 fn join(a: Summary, b: Summary) -> Summary {
     let counts = a.counts + b.counts;
     let longest = if a.longest_gap >= b.longest_gap { &a } else { &b };

@@ -1,4 +1,4 @@
-//! Figures of a run: availability, latency, failovers, recovery.
+//! Metrics of a run: availability, latency, failovers and recovery.
 
 use std::collections::BTreeMap;
 
@@ -15,12 +15,12 @@ use crate::verdict::judge::Judgement;
 use crate::verdict::losses::{Loss, Losses, Lost};
 use crate::verdict::sends::{Early, Waiting};
 
-/// A record acknowledged later than this counts as unavailability: an application would have noticed.
+/// A record acknowledged later than this counts as unavailability, since an application would notice.
 const PROMPT: Span = Span::from_secs(1);
-/// Latencies are kept with three digits up to this, in microseconds (one hour).
+/// Upper bound of the latency histogram, which has three significant digits: one hour, in microseconds.
 const LATENCY_CEILING_US: u64 = 3_600_000_000;
 
-/// Collects the figures from the end of the warm-up on.
+/// Collects metrics from the end of the warm-up.
 #[derive(Clone, Debug)]
 pub struct Figures {
     start: Instant,
@@ -31,7 +31,7 @@ pub struct Figures {
     waiting_for_any: Waiting,
     producers: BTreeMap<ProcessId, Waiting>,
     leaders: BTreeMap<TopicPartition, ProcessId>,
-    /// Who led at the end of the warm-up, or first of all after it.
+    /// Each partition's leader at the end of the warm-up, or its first leader after that.
     first_leaders: BTreeMap<TopicPartition, ProcessId>,
     isr: BTreeMap<TopicPartition, usize>,
     last_controller: Option<ProcessId>,
@@ -45,40 +45,40 @@ pub struct Figures {
     phases: Phases,
 }
 
-/// What was counted, from the end of the warm-up on.
+/// Event counts, from the end of the warm-up.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Counts {
-    /// Records that applications handed over.
+    /// Records passed to producers.
     pub sent: u64,
     /// Records acknowledged.
     pub acknowledged: u64,
     /// Of those, within one second.
     pub acknowledged_promptly: u64,
-    /// Records refused for certain.
+    /// Sends that definitely failed.
     pub refused: u64,
-    /// Records whose outcome the producer could not tell.
+    /// Sends with an indeterminate outcome.
     pub unknown: u64,
     /// Controller elections won.
     pub controller_elections: u64,
-    /// Of those, by another broker than the one before.
+    /// Of those, elections that changed the controller.
     pub controller_changes: u64,
     /// ZooKeeper leaders established.
     pub zookeeper_elections: u64,
     /// ZooKeeper sessions of brokers and applications that expired.
     pub sessions_expired: u64,
-    /// Partition leaderships that went to another broker.
+    /// Partition leader changes.
     pub leader_changes: u64,
-    /// ISR changes to fewer members.
+    /// ISR shrinks.
     pub isr_shrinks: u64,
-    /// ISR changes to more members.
+    /// ISR expansions.
     pub isr_expansions: u64,
-    /// Generations of consumer groups that began to read.
+    /// Completed consumer group rebalances.
     pub group_rebalances: u64,
-    /// Partitions of `__consumer_offsets` with groups that got another coordinator.
+    /// Coordinator changes of non-empty `__consumer_offsets` partitions.
     pub coordinator_moves: u64,
     /// Truncations that removed records.
     pub truncations: u64,
-    /// Processes that died, for whatever reason.
+    /// Process exits and crashes.
     pub deaths: u64,
 }
 
@@ -114,10 +114,10 @@ impl std::ops::Add for Counts {
     }
 }
 
-/// The figures of a finished run.
+/// The metrics of a finished run.
 #[derive(Clone, Debug, Serialize)]
 pub struct Summary {
-    /// What was counted.
+    /// Event counts.
     pub counts: Counts,
     /// Share of records acknowledged within one second, in parts per million.
     pub availability_ppm: u64,
@@ -135,32 +135,32 @@ pub struct Summary {
     pub latency_p99_us: u64,
     /// Maximum, us.
     pub latency_max_us: u64,
-    /// The longest time in which a partition was sent records and acknowledged none, ns.
+    /// The longest time in which a partition had pending sends and acknowledged none, ns.
     pub longest_gap: Span,
-    /// Which partition that was.
+    /// The partition with that gap.
     pub longest_gap_partition: Option<TopicPartition>,
-    /// The same of all partitions together: somebody wrote, and no partition acknowledged anything, ns.
+    /// The longest time with pending sends in which no partition acknowledged any, ns.
     pub longest_outage: Span,
-    /// The same of one producer, wherever it wrote: for so long it was shut out, ns.
+    /// The longest time in which one producer got no acknowledgement from any partition, ns.
     pub longest_wait: Span,
-    /// Which producer that was.
+    /// The producer with that wait.
     pub longest_wait_process: Option<ProcessId>,
-    /// Acknowledged records that are gone in the end.
+    /// Acknowledged records that are missing at the end.
     pub lost: Lost,
     /// Records delivered to consumers, summed over all consumers. Records of the warm-up are not counted.
     pub polled: u64,
-    /// Of applications that write to ZooKeeper itself.
+    /// Metrics of plain ZooKeeper clients.
     pub sessions: SessionSummary,
-    /// What clients met with before the first fault, under faults and afterwards.
+    /// Client metrics before the first fault, during faults and after them.
     pub phases: Vec<PhaseSummary>,
-    /// How evenly brokers lead.
+    /// Leader balance.
     pub balance: Balance,
 }
 
-/// How many partitions the broker leads that leads most.
+/// The highest number of partitions led by one broker.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Balance {
-    /// Of so many that ever had a leader, Kafka's own included.
+    /// Total number of partitions that ever had a leader, including internal ones.
     pub partitions: u64,
     /// At the end of the warm-up.
     pub most_led_before: u64,
@@ -169,7 +169,7 @@ pub struct Balance {
 }
 
 impl Figures {
-    /// Figures that begin to count at `start`.
+    /// Creates a collector that counts from `start`.
     pub fn new(start: Instant) -> Self {
         Self {
             start,
@@ -194,12 +194,12 @@ impl Figures {
         }
     }
 
-    /// Takes an observation.
+    /// Handles an observation.
     pub fn observe(&mut self, seen: &Observed) {
         self.record(seen);
     }
 
-    /// Takes an observation and returns the loss that it reveals.
+    /// Handles an observation and returns any loss that it reveals.
     pub(crate) fn record(&mut self, seen: &Observed) -> Option<Loss> {
         let counting = seen.at >= self.start;
         let early = self.early.observe(&seen.what, counting);
@@ -293,14 +293,14 @@ impl Figures {
         self.latency.record(us).expect("the value was clamped to the histogram's bounds");
     }
 
-    /// The figures of a run that ended then, with those that only the judge can tell.
+    /// Returns the metrics of a run that ended at `ended`, including those that only the checker has.
     pub fn of(&self, ended: Instant, judgement: &Judgement) -> Summary {
         let mut summary = self.summary(ended);
         summary.counts.sessions_expired = judgement.sessions_expired;
         summary
     }
 
-    /// What it came to by `now`. Expired sessions are not counted: see [`Figures::of`].
+    /// Returns the metrics up to `now`, without expired sessions; see [`Figures::of`].
     pub fn summary(&self, now: Instant) -> Summary {
         let (longest_gap, longest_gap_partition) = worst(&self.waiting, now);
         let (longest_wait, longest_wait_process) = worst(&self.producers, now);
@@ -339,7 +339,7 @@ fn most_led(leaders: &BTreeMap<TopicPartition, ProcessId>) -> u64 {
     led.into_values().max().unwrap_or(0)
 }
 
-/// The longest wait by `now` and whose it was: of those who waited equally long, the first.
+/// Returns the longest wait up to `now` and its key, the lowest among equals.
 fn worst<T: Copy + Ord>(waits: &BTreeMap<T, Waiting>, now: Instant) -> (Span, Option<T>) {
     let waits = waits.iter().map(|(of, waiting)| (waiting.longest(now), *of));
     let worst = waits.max_by_key(|(longest, of)| (*longest, std::cmp::Reverse(*of)));

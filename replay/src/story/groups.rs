@@ -1,4 +1,4 @@
-//! The story of consumer groups: who coordinates them, who comes and goes, whether commits are kept, and how far readers lag.
+//! Timeline events of consumer groups: coordinators, membership, failed commits and lag.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -11,34 +11,34 @@ use super::event::{Event, GroupChange};
 use super::names::Names;
 use super::timeline::{Entry, Line, OUTAGE, lines};
 
-/// Lags are looked at this often.
+/// Interval between lag samples.
 const LOOK: Span = Span::from_secs(1);
 
-/// Collects it.
+/// Collects the timeline events of consumer groups.
 #[derive(Clone, Debug)]
 pub struct GroupStory {
     names: Names,
     entries: Vec<Entry>,
-    /// Where each process's positions count.
+    /// The group of each consumer.
     members: BTreeMap<ProcessId, Group>,
     groups: BTreeMap<Group, Reading>,
-    /// Behind the last acknowledged record of each partition: now, and at the last looks, the newest last.
+    /// End offset of each partition's acknowledged records. `looks` has the recent samples, oldest first.
     ends: BTreeMap<TopicPartition, u64>,
     looks: VecDeque<BTreeMap<TopicPartition, u64>>,
     looked_at: Instant,
 }
 
-/// One group.
+/// State of one group.
 #[derive(Clone, Debug, Default)]
 struct Reading {
     coordinator: Option<(ProcessId, TopicPartition)>,
     positions: BTreeMap<TopicPartition, u64>,
     lag: Option<Episode>,
-    /// Commits that have failed since the last one was accepted, with their line.
+    /// Timeline index and errors of the commits that have failed since the last successful one.
     failing: Option<(usize, Errors)>,
 }
 
-/// A lag that lasts, with its line, which tells the worst of it.
+/// An ongoing period of lag, with the index of the line that reports its maximum.
 #[derive(Clone, Copy, Debug)]
 struct Episode {
     line: usize,
@@ -48,7 +48,7 @@ struct Episode {
 }
 
 impl GroupStory {
-    /// A story that has not begun.
+    /// Creates an empty timeline.
     pub fn new(names: Names) -> Self {
         Self {
             names,
@@ -61,7 +61,7 @@ impl GroupStory {
         }
     }
 
-    /// Takes an observation.
+    /// Handles an observation.
     pub fn observe(&mut self, seen: &Observed) {
         let (at, who) = (seen.at, seen.process);
         if self.members.is_empty() && !matches!(seen.what, Observation::Subscribe { .. } | Observation::SendOk { .. }) {
@@ -109,7 +109,7 @@ impl GroupStory {
         }
     }
 
-    /// The lines so far, if the story ends `now`.
+    /// Returns the lines of a run that ends at `now`.
     pub fn finish(mut self, now: Instant) -> Vec<Line> {
         let behind = self.groups.iter().filter_map(|(group, reading)| Some((group.clone(), reading.lag?)));
         for (group, Episode { line, .. }) in behind.collect::<Vec<_>>() {
@@ -133,7 +133,7 @@ impl GroupStory {
         }
     }
 
-    /// A broker coordinates nothing any more, or not the groups of that partition.
+    /// Records that a broker stopped coordinating all groups, or those of the offsets partition `of`.
     fn lose_coordinator(&mut self, at: Instant, who: ProcessId, of: Option<TopicPartition>) {
         let lost = |(coordinator, partition): (ProcessId, TopicPartition)| {
             coordinator == who && of.is_none_or(|of| of == partition)
@@ -165,7 +165,7 @@ impl GroupStory {
         }
     }
 
-    /// Looks which groups have left records unread for as long as an outage takes to be told.
+    /// Finds the groups that have left records unread for at least [`OUTAGE`].
     fn look(&mut self, now: Instant) {
         self.looked_at = now;
         self.looks.push_back(self.ends.clone());
@@ -243,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn a_coordinator_that_is_gone_and_commits_that_fail_are_told_once() {
+    fn a_lost_coordinator_and_failed_commits_are_reported_once() {
         let group = || Group("readers".into());
         let home = TopicPartition { topic: Topic::CONSUMER_OFFSETS, partition: 7 };
         let state = GroupState::Stable;

@@ -1,4 +1,4 @@
-//! What the workers of mirrors are at, and how far their copies fall behind.
+//! Timeline events of MirrorMaker 2: worker tasks and lag.
 
 use models::observation::Observation;
 use models::time::{Instant, Span};
@@ -10,10 +10,10 @@ use super::names::Names;
 use super::timeline::Line;
 use crate::verdict::mirrors::MirrorVerdict;
 
-/// A mirror fetches, flushes and commits every few seconds; what is later than this has a reason.
+/// Lag worth reporting. A healthy mirror fetches, flushes and commits every few seconds.
 pub const LATE: Span = Span::from_secs(10);
 
-/// When a mirror fell behind, from the first record on that waited, and when it had caught up.
+/// Returns a line for each period of lag, dated from its first delayed record, and one for its end.
 pub fn lags(MirrorVerdict { name, figures, .. }: &MirrorVerdict) -> Vec<Line> {
     let line = |at, event| Line::new(at, event, &Names::default());
     let mut lines = Vec::new();
@@ -47,21 +47,25 @@ fn a_mirror_falls_behind_when_the_first_record_is_left_waiting() {
     assert_eq!(told, expected);
 }
 
-/// A line of the story; `None` if the observation is not one of a worker's own.
+/// Returns the timeline text for a mirror worker's own observation, or `None` for any other.
 pub fn line(worker: &str, what: &Observation) -> Option<String> {
     Some(match what {
         Observation::MirrorTasks { tasks, of, held_back: None } if *tasks > 0 => {
-            format!("{worker} copies: it runs {tasks} of {of} tasks")
+            format!("{worker} is mirroring: it runs {tasks} of {of} tasks")
         }
         Observation::MirrorTasks { tasks, held_back: Some(span), .. } => {
-            let own = if *tasks == 0 { "gets no tasks".to_owned() } else { format!("runs {tasks} tasks") };
+            let own = if *tasks == 0 {
+                "has no tasks".to_owned()
+            } else {
+                format!("runs {}", super::many((*tasks).into(), "task"))
+            };
             let kept = about(*span);
             format!(
-                "{worker} {own}: for {kept} the others are kept for a worker that has gone, which may be itself \
-                 (scheduled.rebalance.max.delay.ms)"
+                "{worker} {own}: the others stay reserved for {kept} for a departed worker, possibly its own previous \
+                                 incarnation (scheduled.rebalance.max.delay.ms)"
             )
         }
-        Observation::MirrorTasks { .. } => format!("{worker} copies nothing: it has no tasks"),
+        Observation::MirrorTasks { .. } => format!("{worker} is idle: it has no tasks"),
         Observation::MirrorTaskFailed { task, error } => {
             format!(
                 "task {task} of {worker} failed with {}; it stays down until the worker restarts",

@@ -21,12 +21,12 @@ mod wording;
 
 use models::time::Span;
 
-/// `1 record`, `2 records`, `66,200 records`.
+/// Formats a count with its noun: `1 record`, `2 records`, `66,200 records`.
 pub fn many(count: u64, what: &str) -> String {
     format!("{} {what}{}", grouped(count), if count == 1 { "" } else { "s" })
 }
 
-/// A number with its digits in groups of three: `1,498,491`.
+/// Formats a number with thousands separators: `1,498,491`.
 pub fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let mut out = String::new();
@@ -40,13 +40,13 @@ pub fn grouped(number: u64) -> String {
 }
 
 #[test]
-fn large_numbers_are_told_in_groups() {
+fn large_numbers_have_thousands_separators() {
     let told = [0, 999, 1_000, 66_200, 1_498_491].map(grouped);
     assert_eq!(told, ["0", "999", "1,000", "66,200", "1,498,491"]);
     assert_eq!([many(1, "record"), many(12_000, "record")], ["1 record", "12,000 records"]);
 }
 
-/// A length of time as people say it, to two digits or so: `80 ms`, `7.8 s`, `19 s`, `5 min 30 s`.
+/// Formats a duration to about two significant digits: `80 ms`, `7.8 s`, `19 s`, `5 min 30 s`.
 pub fn about(span: Span) -> String {
     let ms = (span.as_ns() + 500_000) / 1_000_000;
     match ms {
@@ -68,7 +68,7 @@ pub fn about(span: Span) -> String {
 }
 
 #[test]
-fn times_are_told_as_people_say_them() {
+fn durations_are_rounded_to_readable_units() {
     let cases = [
         (0, "0 s"),
         (400_000, "less than 1 ms"),

@@ -1,4 +1,4 @@
-//! What people call the processes.
+//! Display names of processes.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! What clients met with before the first fault, under faults, and afterwards: what the faults did to them.
+//! Client metrics before the first fault, during faults and after them.
 
 use hdrhistogram::Histogram;
 use models::observation::Observation;
@@ -7,18 +7,18 @@ use serde::Serialize;
 
 use super::faults::ActiveFaults;
 
-/// Latencies are kept with two digits up to this, in microseconds (one hour).
+/// Upper bound of the latency histogram, which has two significant digits: one hour, in microseconds.
 const CEILING_US: u64 = 3_600_000_000;
 
 /// A part of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
-    /// Nothing has gone wrong yet.
+    /// Before the first fault.
     Before,
-    /// A fault is on.
+    /// While a fault is active.
     During,
-    /// No fault is on any more.
+    /// After a fault, while none is active.
     After,
 }
 
@@ -26,7 +26,7 @@ pub enum Phase {
 #[derive(Clone, Debug)]
 pub struct Phases {
     faults: ActiveFaults<()>,
-    /// Since when each phase goes on, by time.
+    /// Start time of each phase, in time order.
     since: Vec<(Instant, Phase)>,
     each: [Tally; 3],
 }
@@ -38,12 +38,12 @@ struct Tally {
     latency: Histogram<u64>,
 }
 
-/// What came of the records that were handed over in a phase.
+/// Metrics of the records sent in one phase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct PhaseSummary {
-    /// Which.
+    /// The phase.
     pub phase: Phase,
-    /// Records that applications handed over.
+    /// Records passed to producers.
     pub sent: u64,
     /// Share of them that was acknowledged within one second, in parts per million.
     pub availability_ppm: u64,
@@ -66,7 +66,7 @@ impl Default for Phases {
 }
 
 impl Phases {
-    /// Takes an observation: a fault that begins or ends.
+    /// Handles an observation. Only the start or end of a fault has an effect.
     pub fn observe(&mut self, at: Instant, what: &Observation) {
         match what {
             Observation::FaultBegin { fault, .. } => self.faults.begin(*fault, ()),
@@ -84,12 +84,13 @@ impl Phases {
         &mut self.each[self.since[next.saturating_sub(1)].1 as usize]
     }
 
-    /// A record is handed over.
+    /// Counts a send.
     pub fn sent(&mut self, at: Instant) {
         self.at(at).sent += 1;
     }
 
-    /// A record is acknowledged after `latency`; `prompt` if that is soon enough.
+    /// Counts an acknowledgement in the phase of its send. `prompt` is true if it was fast enough to count as
+    /// available.
     pub fn acknowledged(&mut self, at: Instant, latency: Span, prompt: bool) {
         let tally =
             self.at(Instant::ZERO + Span::from_ns((at - Instant::ZERO).as_ns().saturating_sub(latency.as_ns())));
@@ -97,7 +98,7 @@ impl Phases {
         tally.latency.saturating_record((latency.as_ns() / 1_000).max(1));
     }
 
-    /// What each phase came to in which anything was written.
+    /// Returns the metrics of each phase that had sends.
     pub fn summary(&self) -> Vec<PhaseSummary> {
         let phases = [Phase::Before, Phase::During, Phase::After].into_iter().zip(&self.each);
         let summary = |(phase, tally): (Phase, &Tally)| PhaseSummary {
@@ -111,7 +112,7 @@ impl Phases {
     }
 }
 
-/// The same of two clusters together: counts add up, of times the worst counts.
+/// Combines two clusters' metrics: adds the counts and takes the worse latencies.
 pub fn join(a: &[PhaseSummary], b: &[PhaseSummary]) -> Vec<PhaseSummary> {
     let mut all = a.to_vec();
     for other in b {
@@ -136,7 +137,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_record_counts_for_the_phase_in_which_it_was_handed_over() {
+    fn a_record_counts_for_the_phase_in_which_it_was_sent() {
         let at = |s| Instant::ZERO + Span::from_secs(s);
         let begin = Observation::FaultBegin {
             fault: FaultId(0),

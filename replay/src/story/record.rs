@@ -82,7 +82,7 @@ impl<'a> Tracer<'a> {
         Self { record, deployment, seen: Vec::new() }
     }
 
-    /// Takes an observation.
+    /// Handles an observation.
     pub fn observe(&mut self, seen: &Observed) {
         let (Observation::Send { partition, .. }
         | Observation::SendOk { partition, .. }

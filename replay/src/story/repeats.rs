@@ -1,22 +1,22 @@
-//! What happens again and again, told once: a link that flaps makes the same ten lines twenty times.
+//! Collapses repeated timeline lines. A flapping link can produce the same ten lines twenty times.
 
 use super::event::Event;
 use super::names::Names;
 use super::timeline::Line;
 
-/// Longer cycles than this are no repetition to whoever reads.
+/// Longest cycle that is collapsed, in lines.
 const LONGEST: usize = 24;
-/// What it has to save, in lines.
+/// Minimum number of lines that collapsing must save.
 const LEAST: usize = 4;
 
-/// The lines of a story with every cycle told once, and behind it how often it came again.
+/// Returns the lines with each cycle shown once, followed by its number of repeats.
 pub fn told_once(lines: &[Line]) -> Vec<Line> {
     let shapes: Vec<_> = lines.iter().map(shape).collect();
     let mut out = Vec::new();
     let mut at = 0;
     while at < lines.len() {
         let cycles = (1..=LONGEST).map(|length| (length, again(&shapes[at..], length)));
-        // The shortest of those that save most.
+        // Prefer the cycle that saves the most lines, then the shortest.
         let best = cycles.max_by_key(|(length, times)| (length * times, std::cmp::Reverse(*length)));
         let (length, times) = best.filter(|(length, times)| length * times >= LEAST).unwrap_or((1, 0));
         out.extend_from_slice(&lines[at..at + length]);
@@ -30,22 +30,22 @@ pub fn told_once(lines: &[Line]) -> Vec<Line> {
     out
 }
 
-/// How often the first `length` lines come again, one time after the other.
+/// Returns how many times the first `length` lines repeat consecutively.
 fn again(shapes: &[String], length: usize) -> usize {
     let Some((cycle, rest)) = shapes.split_at_checked(length) else { return 0 };
     rest.chunks_exact(length).take_while(|next| *next == cycle).count()
 }
 
-/// A line without its numbers: epochs and counts differ from one time to the next.
+/// Returns a line without its numbers, since epochs and counts differ between repeats.
 fn shape(line: &Line) -> String {
     let mut out = line.topic.to_owned();
-    // What stands in brackets is an example.
+    // Ignore text in parentheses, which holds examples.
     let mut depth = 0;
     let mut after_blank = true;
     let mut in_number = false;
     for c in line.text.chars() {
         depth += i32::from(c == '(');
-        // A number is a word of its own. `broker1` and `broker2` are two.
+        // Ignore only numbers that start a word, so that `broker1` and `broker2` still differ.
         in_number = c.is_ascii_digit() && (after_blank || in_number) || matches!(c, '.' | ',') && in_number;
         if depth == 0 && !in_number {
             out.push(c);
@@ -75,21 +75,21 @@ mod tests {
     }
 
     #[test]
-    fn cycles_are_told_once_and_what_differs_stays() {
+    fn cycles_are_collapsed_and_different_lines_are_kept() {
         let cycle = ["broker1 goes", "broker1 comes back after 3.5 s"];
         let flaps = [&["begins"], &cycle[..], &cycle, &["broker1 goes", "broker1 comes back after 12 s"], &["ends"]];
-        let expected = ["begins", cycle[0], cycle[1], "these 2 lines 2 more times", "ends"];
+        let expected = ["begins", cycle[0], cycle[1], "previous 2 lines repeated 2 more times", "ends"];
         assert_eq!(told(&flaps.concat()), expected);
         let different =
             ["broker1 goes", "broker2 goes", "broker3 goes", "broker4 goes", "broker5 goes", "broker6 goes"];
         assert_eq!(told(&different), different);
         assert_eq!(told(&["a", "b", "a", "b"]), ["a", "b", "a", "b"], "nothing would be saved");
-        assert_eq!(told(&["x"; 9]), ["x", "the same 8 more times"]);
+        assert_eq!(told(&["x"; 9]), ["x", "previous line repeated 8 more times"]);
         assert_eq!(told(&[]), [""; 0]);
     }
 
     #[test]
-    fn the_line_says_until_when() {
+    fn the_repeat_line_covers_all_repeats() {
         let all = lines(&["x"; 9]);
         let told = told_once(&all);
         assert_eq!((told[1].at, told[1].until), (all[1].at, all[8].until));

@@ -1,4 +1,4 @@
-//! Who fills which role, as observed.
+//! Tracks which process has each role.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use models::observation::{Observation, Observed, ZkRole};
 use scenarios::deployment::Deployment;
 use scenarios::fault::{HostSelector, ProcessSelector};
 
-/// Who fills which role, as observed.
+/// The observed holder of each role.
 #[derive(Clone, Debug, Default)]
 pub struct Roles {
     controller: Option<(i32, ProcessId)>,
@@ -16,7 +16,7 @@ pub struct Roles {
 }
 
 impl Roles {
-    /// Takes an observation.
+    /// Handles an observation.
     pub fn observe(&mut self, seen: &Observed) {
         match seen.what {
             Observation::ControllerBegin { epoch } if self.controller.is_none_or(|(newest, _)| epoch >= newest) => {
@@ -37,7 +37,7 @@ impl Roles {
         }
     }
 
-    /// Says who fills a role, whatever was observed. Without effect for what is no role.
+    /// Assigns a role, overriding all observations. Does nothing if the selector is not a role.
     pub fn assign(&mut self, role: ProcessSelector, process: ProcessId) {
         match role {
             ProcessSelector::Controller => self.controller = Some((i32::MAX, process)),
@@ -47,7 +47,7 @@ impl Roles {
         }
     }
 
-    /// The process that a selector means now; `None` if nobody fills the role.
+    /// Resolves a selector to a process; `None` if the role has no holder.
     pub fn resolve(&self, selector: ProcessSelector, deployment: &Deployment) -> Option<ProcessId> {
         match selector {
             ProcessSelector::Controller => self.controller.map(|(_, process)| process),
@@ -57,7 +57,7 @@ impl Roles {
         }
     }
 
-    /// The host that a selector means now; `None` if nobody fills the role.
+    /// Resolves a selector to a host; `None` if the role has no holder.
     pub fn host(&self, selector: HostSelector, deployment: &Deployment) -> Option<HostId> {
         match selector {
             HostSelector::Host(host) => Some(host),

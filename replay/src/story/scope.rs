@@ -7,7 +7,7 @@ use scenarios::fault::{Fault, scope};
 
 use super::roles::Roles;
 
-/// The scope of a fault that begins now, and its text. Where a role is meant, the text names who fills it.
+/// Returns the scope and description of a fault that starts now. Roles are replaced by their current holders.
 pub fn of(fault: &Fault, scenario: &Scenario, deployment: &Deployment, roles: &Roles) -> (FaultScope, String) {
     scope::of(fault, scenario, deployment, |selector| roles.resolve(selector, deployment))
 }

@@ -1,4 +1,4 @@
-//! Figures of applications that write to ZooKeeper itself.
+//! Metrics of applications that write directly to ZooKeeper.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use models::time::{Instant, Span};
 use models::zk::protocol::ZkError;
 use serde::Serialize;
 
-/// Collects them from the end of the warm-up on.
+/// Collects ZooKeeper client metrics from the end of the warm-up.
 #[derive(Clone, Debug)]
 pub struct SessionFigures {
     start: Instant,
@@ -16,28 +16,28 @@ pub struct SessionFigures {
     summary: SessionSummary,
 }
 
-/// What it came to.
+/// Metrics of ZooKeeper clients.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct SessionSummary {
-    /// Writes that ended.
+    /// Completed writes.
     pub writes: u64,
     /// Of those, acknowledged.
     pub acknowledged: u64,
-    /// Of those, with an outcome that the client could not tell.
+    /// Of those, indeterminate.
     pub unknown: u64,
     /// The longest time in which an application had no write acknowledged, ns.
     pub longest_gap: Span,
-    /// Which application that was.
+    /// The application with that gap.
     pub longest_gap_process: Option<ProcessId>,
 }
 
 impl SessionFigures {
-    /// Figures that begin to count at `start`.
+    /// Creates a collector that counts from `start`.
     pub fn new(start: Instant) -> Self {
         Self { start, last_ok: BTreeMap::new(), summary: SessionSummary::default() }
     }
 
-    /// A write ended. Returns how long the application had gone without one that was acknowledged, if this one was.
+    /// Counts a completed write. If it succeeded, returns the time since the application's previous success.
     pub fn ended(&mut self, seen: &Observed, error: Option<ZkError>) -> Option<Span> {
         let count = u64::from(seen.at >= self.start);
         self.summary.writes += count;
@@ -52,14 +52,14 @@ impl SessionFigures {
         Some(gap)
     }
 
-    /// The applications write no more: from now on nobody waits.
+    /// Closes all open gaps, because the applications have stopped writing.
     pub fn stop(&mut self, now: Instant) {
         for (process, last) in std::mem::take(&mut self.last_ok) {
             self.widen(process, now.since(last.max(self.start)));
         }
     }
 
-    /// What it came to by `now`.
+    /// Returns the metrics up to `now`.
     pub fn summary(&self, now: Instant) -> SessionSummary {
         let mut figures = self.clone();
         figures.stop(now);

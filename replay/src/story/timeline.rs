@@ -54,7 +54,7 @@ impl Line {
 /// An event that has no text yet, with the times of its first and last observation.
 pub(super) type Entry = (Instant, Instant, Event);
 
-/// Puts entries into words.
+/// Converts entries to lines of text.
 pub(super) fn lines(entries: Vec<Entry>, names: &Names) -> impl Iterator<Item = Line> {
     entries.into_iter().map(|(at, until, event)| Line { until, ..Line::new(at, event, names) })
 }
@@ -143,7 +143,7 @@ impl Timeline {
         }
     }
 
-    /// Takes an observation.
+    /// Handles an observation.
     pub fn observe(&mut self, seen: &Observed) {
         self.writes.observe(seen);
         if let Some(loss) = self.losses.observe(seen) {
@@ -198,7 +198,7 @@ impl Timeline {
         lines
     }
 
-    /// The frequent observations, of replicas and producers.
+    /// Handles the frequent observations, those of replicas and producers.
     fn observe_data(&mut self, seen: &Observed) {
         let (at, process) = (seen.at, seen.process);
         match &seen.what {
@@ -389,7 +389,7 @@ impl Timeline {
         }
     }
 
-    /// The event of this kind that is still open at `at`, or else `new`.
+    /// Returns the event of this kind that is still open at `at`, or inserts `new`.
     fn merge(&mut self, at: Instant, kind: Kind, new: Event) -> &mut Event {
         let open = self.open.get(&kind).map(|(index, _)| *index);
         let index = open.filter(|index| at - self.entries[*index].1 <= kind.window()).unwrap_or_else(|| {
@@ -411,7 +411,7 @@ impl Timeline {
     }
 }
 
-/// Whether every such observation gets a line.
+/// Returns whether every observation of this kind gets its own line.
 fn has_own_line(what: &Observation) -> bool {
     matches!(
         what,

@@ -112,7 +112,11 @@ pub(super) fn describe(event: &Event, names: &Names) -> (&'static str, String) {
         }
         Event::Cause { text, .. } => ("cause", text.to_string()),
         Event::Repeated { lines, times } => {
-            let what = if *lines == 1 { "the same".to_owned() } else { format!("these {lines} lines") };
+            let what = if *lines == 1 {
+                "previous line repeated".to_owned()
+            } else {
+                format!("previous {lines} lines repeated")
+            };
             ("again", format!("{what} {times} more {}", verb(*times, "time", "times")))
         }
     }
@@ -242,7 +246,7 @@ fn controller(who: &str, what: &Observation) -> Option<(&'static str, String)> {
         }
         Observation::QuorumDiskReplaced { votes } => {
             let meaning = match votes {
-                true => "it votes as before, and remembers neither its votes nor any metadata",
+                true => "it votes as before, but has lost its voting record and all metadata",
                 false => "it has no vote until it is removed from the voters and added again",
             };
             format!("{who} came back without its disk: {meaning}")

@@ -1,4 +1,4 @@
-//! How producers are served at each moment: from what became of the records that they were handed shortly before.
+//! Availability and latency of producers over a sliding window.
 
 use std::collections::VecDeque;
 
@@ -6,20 +6,20 @@ use models::observation::Observation;
 use models::time::{Instant, Span};
 use scenarios::expect::Level;
 
-/// What was handed over within one second.
+/// The records sent within one second.
 #[derive(Clone, Debug, Default)]
 struct Second {
     sent: u64,
-    /// How long each acknowledged record took.
+    /// Latency of each acknowledged record.
     took: Vec<Span>,
 }
 
-/// Records by the second in which producers were handed them.
+/// Recent sends, bucketed by the second in which they were sent.
 #[derive(Clone, Debug)]
 pub(super) struct Answers {
-    /// For how long they are kept.
+    /// Number of seconds to keep.
     keep: usize,
-    /// The second of the first that is kept.
+    /// The oldest second that is kept.
     first: u64,
     seconds: VecDeque<Second>,
 }
@@ -27,13 +27,13 @@ pub(super) struct Answers {
 const SECOND: Span = Span::from_secs(1);
 
 impl Answers {
-    /// Answers questions about as much time as `longest`.
+    /// Creates a buffer for windows of up to `longest`.
     pub(super) fn new(longest: Span) -> Self {
         let keep = longest.as_ns().div_ceil(SECOND.as_ns()) + 2;
         Self { keep: usize::try_from(keep).unwrap_or(usize::MAX), first: 0, seconds: VecDeque::new() }
     }
 
-    /// Takes an observation.
+    /// Handles an observation.
     pub(super) fn observe(&mut self, at: Instant, what: &Observation) {
         match what {
             Observation::Send { .. } => {
@@ -51,7 +51,7 @@ impl Answers {
         }
     }
 
-    /// The second of a moment; `None` if that is too long ago.
+    /// Returns the bucket for a time; `None` if it has been dropped.
     fn second(&mut self, at: Instant) -> Option<&mut Second> {
         let number = number(at);
         while self.first + self.seconds.len() as u64 <= number {
@@ -64,9 +64,9 @@ impl Answers {
         self.seconds.get_mut(usize::try_from(number.checked_sub(self.first)?).ok()?)
     }
 
-    /// The value of a level at `now`, a whole second, from the records of so much time before; `None` if there was none.
+    /// Returns a level over the window of length `over` before `now`, a whole second. `None` if nothing was sent in it.
     pub(super) fn level(&self, level: Level, over: Span, now: Instant) -> Option<u64> {
-        // Whether a record was answered within a second is known a second later.
+        // Whether a record was acknowledged within a second is known only a second later.
         let end = if level == Level::Availability { now - SECOND.min(now - Instant::ZERO) } else { now };
         let begin = number(end).saturating_sub(over.as_ns() / SECOND.as_ns());
         let within = |second: &u64| (begin..number(end)).contains(second);
@@ -86,7 +86,7 @@ impl Answers {
         for (number, second) in seconds {
             all.extend(&second.took);
             let waiting = second.sent.saturating_sub(second.took.len() as u64);
-            // They are at least so old.
+            // Unacknowledged records count with a lower bound on their age.
             let age = now.since(Instant::ZERO + SECOND * (number + 1));
             all.extend((0..waiting).map(|_| age));
         }
@@ -112,7 +112,7 @@ mod tests {
         Instant::ZERO + Span::from_ms(ms)
     }
 
-    /// Ten records a second for 20 s, answered after 10 ms; those of the seconds from 10 to 12 never.
+    /// Ten records per second for 20 s, acknowledged after 10 ms, except that those of seconds 10 to 12 never are.
     fn answers(longest: u64) -> Answers {
         let mut answers = Answers::new(Span::from_secs(longest));
         for number in 0..200 {
@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn levels_tell_of_the_time_before_each_moment() {
+    fn levels_cover_the_window_before_each_time() {
         let answers = answers(60);
         let level = |level, over: u64, second: u64| answers.level(level, Span::from_secs(over), at(second * 1_000));
         let ms = |ms: u64| Some(Span::from_ms(ms).as_ns());
@@ -138,12 +138,12 @@ mod tests {
         assert_eq!(level(Level::Availability, 5, 14), Some(400_000), "three of the five seconds until 13 s");
         assert_eq!(level(Level::Availability, 5, 20), Some(1_000_000));
         assert_eq!((level(Level::LatencyP95, 5, 10), level(Level::LatencyP50, 5, 20)), (ms(10), ms(10)));
-        assert_eq!(level(Level::LatencyP95, 5, 15), ms(4_000), "who waits counts by his age");
-        assert_eq!(level(Level::LatencyP95, 5, 40), None, "nobody has written");
+        assert_eq!(level(Level::LatencyP95, 5, 15), ms(4_000), "an unacknowledged record counts with its age");
+        assert_eq!(level(Level::LatencyP95, 5, 40), None, "nothing was sent");
     }
 
     #[test]
-    fn what_nobody_asks_for_is_not_kept() {
+    fn seconds_outside_the_longest_window_are_dropped() {
         let answers = answers(5);
         assert!(answers.seconds.len() <= 7, "{}", answers.seconds.len());
         assert_eq!(answers.level(Level::Availability, Span::from_secs(5), at(20_000)), Some(1_000_000));

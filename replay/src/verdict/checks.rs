@@ -1,7 +1,7 @@
-//! Checks of a scenario, judged at every instant of their time.
+//! A scenario's `checks`, evaluated continuously over their time ranges.
 //!
-//! What is measured stays as it is until it changes, or until the next whole second for [`Level`](scenarios::expect::Level)s. Each stretch of
-//! time with its value is held against the bound, so that nothing is judged by its last value alone.
+//! A value stays in effect until it changes or, for [`Level`](scenarios::expect::Level)s, until the next whole second.
+//! Each such interval is compared with the bound, not only the last value.
 
 use models::observation::{Observation, Observed};
 use models::time::{Instant, Span};
@@ -10,37 +10,37 @@ use scenarios::expect::{Check, Measure, Total};
 use super::answers::Answers;
 use super::expectations::{Met, shown};
 
-/// What was measured; `None` if nothing was.
+/// A measured value; `None` if there is none.
 type Value = Option<u64>;
 
-/// Follows all checks.
+/// Evaluates all checks.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Checks {
     all: Vec<Watched>,
     start: Instant,
     /// Kept only where levels are checked.
     answers: Option<Answers>,
-    /// The next whole second, at which levels are looked at.
+    /// The next whole second at which levels are sampled.
     next: Instant,
-    /// Nobody writes any more: nobody waits either.
+    /// Whether the producers have stopped.
     is_over: bool,
 }
 
 #[derive(Clone, Debug)]
 struct Watched {
     check: Check,
-    /// What is measured now, and since when.
+    /// The current value, and the time since which it has applied.
     now: Option<(Value, Instant)>,
-    /// The smallest and the largest value within the time of the check.
+    /// The smallest and largest value within the check's time range.
     seen: Option<(u64, u64)>,
-    /// Since when it is missed without a break.
+    /// Start of the current continuous period outside the bound.
     missed: Option<Instant>,
-    /// The beginning of the first stretch for which it was missed too long.
+    /// Start of the first such period that lasted too long.
     broken: Option<Instant>,
 }
 
 impl Checks {
-    /// Checks of a run whose start-up ends at `start`.
+    /// Creates the checks of a run whose warm-up ends at `start`.
     pub(super) fn new(checks: &[Check], start: Instant) -> Self {
         let levels = checks.iter().filter(|check| matches!(check.what, Measure::Level(_)));
         let longest = levels.map(|check| check.over).max();
@@ -55,7 +55,7 @@ impl Checks {
         }
     }
 
-    /// Takes an observation.
+    /// Handles an observation.
     pub(super) fn observe(&mut self, seen: &Observed) {
         if self.answers.is_none() || self.is_over {
             return;
@@ -70,7 +70,7 @@ impl Checks {
         }
     }
 
-    /// Looks at levels at every whole second before `now`.
+    /// Samples the levels at every whole second before `now`.
     fn look(&mut self, now: Instant) {
         while self.next < now {
             let Some(answers) = self.answers.take() else { return };
@@ -91,12 +91,12 @@ impl Checks {
         }
     }
 
-    /// From `at` on the gauge of a check has this value.
+    /// Sets the value of a check's gauge from `at` on.
     pub(super) fn changes(&mut self, index: usize, value: Value, at: Instant) {
         self.all[index].changes(value, at, self.start);
     }
 
-    /// What came of each. `names` are those of what is measured, `total` the totals of the run.
+    /// Returns the result of each check. `names` has the name of each measure, and `total` returns the run's totals.
     pub(super) fn finish(&mut self, now: Instant, names: &[String], total: &dyn Fn(Total) -> Value) -> Vec<Met> {
         if !self.is_over {
             self.look(now);
@@ -106,7 +106,7 @@ impl Checks {
         all.map(|(index, (watched, name))| {
             match watched.check.what {
                 Measure::Total(of) => watched.whole(total(of)),
-                // The last value lasts for no time, and is looked at all the same.
+                // Give the last value a duration, so that it is checked too.
                 Measure::Gauge(_) | Measure::Level(_) => watched.changes(None, now + Span::from_ns(1), start),
             }
             watched.met(index, name, start)
@@ -121,7 +121,7 @@ impl Watched {
         let Some((value, since)) = before else { return };
         let (from, until) = (start + self.check.from, self.check.until.map(|until| start + until));
         let (begin, end) = (since.max(from), until.map_or(at, |until| until.min(at)));
-        // A single moment belongs to the stretch that begins there.
+        // A check of a single instant uses the interval that starts there.
         let is_within = begin < end || (until == Some(from) && since <= from && from < at);
         let (Some(value), true) = (value, is_within) else {
             self.missed = self.missed.filter(|_| !is_within);
@@ -139,7 +139,7 @@ impl Watched {
         }
     }
 
-    /// A total has one value.
+    /// Checks a total, which has a single value.
     fn whole(&mut self, value: Value) {
         self.seen = value.map(|value| (value, value));
         self.broken = value.filter(|value| !self.check.bound.holds(*value)).map(|_| Instant::ZERO);
@@ -156,7 +156,7 @@ impl Watched {
             Some((low, high)) => format!("measured {} to {}", shown(low, unit), shown(high, unit)),
         };
         let first =
-            since.map_or_else(String::new, |since| format!(", missed from {} after start-up on", since.since(start)));
+            since.map_or_else(String::new, |since| format!(", failing from {} after the warm-up", since.since(start)));
         let title = if check.name.is_empty() { String::new() } else { format!("{}: ", check.name) };
         let expected = format!("{title}{name} {}{}", check.bound.text(unit), check.when());
         Met {
@@ -182,7 +182,7 @@ mod tests {
         Instant::ZERO + Span::from_secs(seconds)
     }
 
-    /// What comes of a check of `offline` that is 0, but 3 from 20 s to 30 s, in a run from 10 s to 100 s.
+    /// Returns the result of checking that `offline` is 0, when it is 3 from 20 s to 30 s of a run from 10 s to 100 s.
     fn outcome(change: impl FnOnce(&mut Check)) -> Met {
         let mut check = Check::new(Measure::Gauge(Gauge::Offline), Bound::exactly(0));
         change(&mut check);
@@ -198,11 +198,11 @@ mod tests {
         let met = outcome(|_| ());
         assert!(!met.met && met.known && met.fails());
         assert_eq!(met.since, Some(at(20)));
-        assert_eq!(met.what, "offline 0; measured 0 to 3, missed from 10.000 s after start-up on");
+        assert_eq!(met.what, "offline 0; measured 0 to 3, failing from 10.000 s after the warm-up");
     }
 
     #[test]
-    fn patience_is_worn_out_by_one_stretch_alone() {
+    fn the_tolerance_applies_to_one_continuous_period() {
         assert!(outcome(|check| check.patience = Span::from_secs(11)).met);
         assert!(!outcome(|check| check.patience = Span::from_secs(10)).met);
     }
@@ -217,7 +217,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_not_measured_is_unknown_and_not_met() {
+    fn an_unmeasured_value_is_unknown_and_not_met() {
         let late = outcome(|check| check.from = Span::from_secs(500));
         assert!(!late.met && !late.known && late.fails());
         assert!(late.what.ends_with("unknown: nothing was measured"), "{}", late.what);

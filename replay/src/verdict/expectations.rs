@@ -1,4 +1,4 @@
-//! What a scenario expects, measured: gauges at every instant, totals over the run.
+//! Evaluates a scenario's expectations: gauges at every instant, and totals over the run.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,35 +15,35 @@ use crate::verdict::checks::Checks;
 use crate::verdict::losses::Losses;
 use crate::verdict::sends::{Early, Waiting};
 
-/// What came of one expectation.
+/// The result of one expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Met {
-    /// The expectation's word in the scenario file, with its section.
+    /// The expectation's section and key in the scenario file.
     pub name: String,
-    /// Whether it holds. What is not known does not.
+    /// Whether it passed. An unknown value does not pass.
     pub met: bool,
-    /// The expectation and what was measured, in words.
+    /// Description of the expectation and the measured value.
     pub what: String,
-    /// The expectation alone.
+    /// Description of the expectation alone.
     pub expected: String,
-    /// Whether anything was measured that tells.
+    /// Whether a value was measured.
     pub known: bool,
-    /// How bad it is if it does not hold.
+    /// Severity of a failure.
     pub severity: Severity,
-    /// When it began to be missed, where that is a moment.
+    /// The time at which it started to fail, if there is one.
     pub since: Option<Instant>,
     /// Its position among the `checks` of its cluster.
     pub check: Option<usize>,
 }
 
 impl Met {
-    /// Whether the run fails by it.
+    /// Returns whether it makes the run fail.
     pub fn fails(&self) -> bool {
         !self.met && self.severity == Severity::Critical
     }
 }
 
-/// Measures what a scenario expects.
+/// Measures the values that a scenario's expectations refer to.
 #[derive(Clone, Debug)]
 pub struct Meter {
     expect: Expect,
@@ -55,7 +55,7 @@ pub struct Meter {
     seen: BTreeMap<Arc<str>, u64>,
     /// Kept only where metrics are bounded.
     metrics: Option<BTreeMap<(Metric, ProcessId), u64>>,
-    /// Per gauge that is watched throughout: its smallest and largest value, and when each was first seen.
+    /// For each `throughout` gauge, its smallest and largest value and when each was first seen.
     extremes: Vec<[(u64, Instant); 2]>,
     steady: Vec<u64>,
     started: bool,
@@ -94,7 +94,7 @@ struct Counted {
 }
 
 impl Meter {
-    /// Measures from `start`, the end of the warm-up, on.
+    /// Creates a meter that measures from `start`, the end of the warm-up.
     pub fn new(scenario: &Scenario, start: Instant) -> Self {
         let expect = scenario.expect.clone();
         let extremes = vec![[(u64::MAX, start), (0, start)]; expect.throughout.len()];
@@ -126,7 +126,7 @@ impl Meter {
         self.survivors = survivors;
     }
 
-    /// Takes an observation, after the judge has.
+    /// Handles an observation. Call after the invariant checker has.
     pub fn observe(&mut self, seen: &Observed, controllers: usize, store: &StoreSummary) {
         if let Some(losses) = &mut self.losses {
             losses.observe(seen);
@@ -147,7 +147,7 @@ impl Meter {
         }
     }
 
-    /// The warm-up is over.
+    /// Marks the end of the warm-up.
     pub fn faults_begin(&mut self, controllers: usize, store: &StoreSummary) {
         self.started = true;
         self.store_at_start = *store;
@@ -155,7 +155,7 @@ impl Meter {
         self.look(self.start, controllers, store);
     }
 
-    /// What came of every expectation.
+    /// Returns the result of every expectation.
     pub fn finish(
         mut self,
         now: Instant,
@@ -168,12 +168,19 @@ impl Meter {
         let mut checks = std::mem::take(&mut self.checks);
         let mut all = Vec::new();
         for ((gauge, bound), value) in self.expect.steady_state.iter().zip(&self.steady) {
-            all.push(met("steady_state", &self.name(*gauge), *bound, gauge.unit(), *value, "at the end of start-up"));
+            all.push(met(
+                "steady_state",
+                &self.name(*gauge),
+                *bound,
+                gauge.unit(),
+                *value,
+                "at the end of the warm-up",
+            ));
         }
         for ((gauge, bound), [low, high]) in self.expect.throughout.iter().zip(&self.extremes) {
             let (value, at) = if bound.holds(low.0) { *high } else { *low };
             let when =
-                format!("from {} to {} throughout, this value first {} after start-up", low.0, high.0, at - self.start);
+                format!("range {} to {}; this value first seen {} after the warm-up", low.0, high.0, at - self.start);
             all.push(met("throughout", &self.name(*gauge), *bound, gauge.unit(), value, &when));
         }
         for (gauge, bound) in &self.expect.at_end {
@@ -199,7 +206,7 @@ impl Meter {
                 bound,
                 unit,
                 losses.count(),
-                "acknowledged records that the last leaders lack",
+                "acknowledged records missing from the final leaders",
             ));
         }
         let total = |total| self.known_total(total, store, recovery, service);
@@ -247,7 +254,7 @@ impl Meter {
         }
     }
 
-    /// Counts what adds to a total; `early` where it is the fate of a record of the start-up.
+    /// Updates the totals. `early` is true for the outcome of a record sent during the warm-up.
     fn count(&mut self, seen: &Observed, early: bool) {
         match &seen.what {
             Observation::Send { .. } => {
@@ -291,8 +298,8 @@ impl Meter {
         }
     }
 
-    /// Whether anybody has said anything about it. A monitor that has not looked shows 0. A broker reports a metric when it changes; where none
-    /// was ever reported, nobody listened.
+    /// Returns whether a gauge has been observed. A monitor that has not scraped yet would show 0. Brokers report a
+    /// metric when it changes, so having no reports at all means that metrics were not collected.
     fn is_known(&self, gauge: Gauge) -> bool {
         match gauge {
             Gauge::ControllersSeenFrom(site) => self.seen.contains_key(&self.sites[usize::from(site.0)]),
@@ -321,7 +328,7 @@ impl Meter {
         }
     }
 
-    /// What a gauge is called in the report.
+    /// Returns a gauge's name in the report.
     fn name(&self, gauge: Gauge) -> String {
         match gauge {
             Gauge::ControllersSeenFrom(site) => format!("{gauge}.{}", self.sites[usize::from(site.0)]),
@@ -335,7 +342,7 @@ impl Meter {
         store.sessions_expired - self.store_at_start.sessions_expired
     }
 
-    /// A total, or `None` where nothing has happened that it could tell of.
+    /// Returns a total, or `None` if nothing happened that it measures.
     fn known_total(
         &self,
         total: Total,
@@ -383,7 +390,7 @@ impl Meter {
     }
 }
 
-/// A measured value in words.
+/// Formats a measured value.
 pub(super) fn shown(value: u64, unit: Unit) -> String {
     match unit {
         _ if value == u64::MAX => "never".to_owned(),
@@ -407,7 +414,7 @@ fn met(section: &str, word: &str, bound: Bound, unit: Unit, value: u64, when: &s
     }
 }
 
-/// Two thirds of all observations are; no expectation counts them.
+/// Returns whether this is a per-record observation. They are two thirds of all observations, and no total counts them.
 fn is_of_a_record(what: &Observation) -> bool {
     matches!(
         what,

@@ -1,4 +1,4 @@
-//! Feeds observations to the laws and the scenario's expectations, and says what they came to.
+//! Feeds observations to the invariants and the scenario's expectations, and returns their results.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,7 @@ use crate::verdict::expectations::{Met, Meter, OfSurvivors};
 use crate::verdict::permanent::{self, PermanentFaults};
 use crate::verdict::recovery::{Recovery, Watch};
 
-/// Laws, expectations, and the little that the run itself has to know.
+/// Checks one cluster's invariants and expectations, and tracks the state that decides when the run ends.
 #[derive(Clone, Debug)]
 pub struct Jury {
     judge: Judge,
@@ -32,7 +32,7 @@ pub struct Jury {
     hold: Span,
     limit: Option<Span>,
     quiet: Option<Instant>,
-    /// Since when every liveness law has held.
+    /// The time since which every liveness invariant has held.
     held_since: Option<Instant>,
     /// Offset after the last acknowledged record.
     acknowledged: BTreeMap<TopicPartition, u64>,
@@ -41,12 +41,12 @@ pub struct Jury {
     connect_strings: Vec<(ProcessId, Vec<ProcessId>)>,
 }
 
-/// What laws and expectations came to.
+/// The results of a run's invariants and expectations.
 #[derive(Clone, Debug)]
 pub struct Judgement {
-    /// One a law.
+    /// One report per invariant.
     pub reports: Vec<LawReport>,
-    /// One an expectation.
+    /// One result per expectation.
     pub expectations: Vec<Met>,
     /// ZooKeeper sessions of brokers and applications that expired, from the end of the warm-up on.
     pub sessions_expired: u64,
@@ -54,23 +54,23 @@ pub struct Judgement {
     pub controllers: [Span; 3],
     /// The sum of ActiveControllerCount at the end.
     pub controllers_at_end: usize,
-    /// From the end of the last fault until all liveness laws held, and went on holding; `None` if they never did. Zero where
-    /// there was no fault. A permanent fault counts from its beginning, and only surviving processes have to recover.
+    /// Time from the end of the last fault until all liveness invariants held and kept holding. `None` if they never
+    /// did; zero without faults. A permanent fault counts from its start, and only surviving processes have to recover.
     pub recovery: Option<Span>,
-    /// The same with its particulars.
+    /// Details of the recovery.
     pub recovered: Recovery,
-    /// Whether the run broke off, so that nothing can be said of what would have come.
+    /// Whether the run was aborted, so that eventual properties were not checked.
     pub ended_early: bool,
-    /// Known defects that were switched on.
+    /// The known bugs that were enabled.
     pub defects: Defects,
-    /// What the run met.
+    /// The notable events that occurred.
     pub coverage: Coverage,
-    /// Service levels, in numbers.
+    /// Service metrics.
     pub service: ServiceLevels,
 }
 
 impl Judgement {
-    /// The laws that were broken, by name.
+    /// Returns the violated invariants, by id.
     pub fn broken(&self) -> impl Iterator<Item = (&'static str, &Violation)> {
         self.reports.iter().filter_map(|report| match &report.outcome {
             Outcome::Broken(violation) => Some((report.law.name(), violation)),
@@ -78,13 +78,13 @@ impl Judgement {
         })
     }
 
-    /// Whether nothing was broken.
+    /// Returns whether no invariant was violated and no critical expectation failed.
     pub fn is_clean(&self) -> bool {
         self.broken().next().is_none() && !self.expectations.iter().any(Met::fails)
     }
 
-    /// What was broken first: the law with its moment and what happened, or else the first expectation that was not met, at
-    /// the end of the run.
+    /// Returns the id, time and description of the first violation, or else of the first failed expectation, dated
+    /// `ended`.
     pub fn first_broken(&self, ended: Instant) -> Option<(String, Instant, String)> {
         if let Some((name, violation)) = self.broken().min_by_key(|(_, violation)| violation.at) {
             return Some((name.to_owned(), violation.at, violation.what.clone()));
@@ -94,12 +94,12 @@ impl Judgement {
 }
 
 impl Jury {
-    /// A jury for a scenario whose warm-up ends at `start`.
+    /// Creates a checker for a scenario whose warm-up ends at `start`.
     pub fn new(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Self {
         Self::with_sight(scenario, deployment, start, Sight::all())
     }
 
-    /// The same for observations that tell a part only, as those of a real cluster do.
+    /// Like [`Self::new`], for partial observations such as those of a real cluster.
     pub fn with_sight(scenario: &Scenario, deployment: &Deployment, start: Instant, sight: Sight) -> Self {
         Self {
             judge: Judge::new(Facts { sight, ..facts(scenario, deployment, start) }),
@@ -158,7 +158,7 @@ impl Jury {
         ]
     }
 
-    /// Takes an observation.
+    /// Handles an observation.
     pub fn observe(&mut self, seen: &Observed) {
         self.judge.observe(seen);
         if self.recovery.observe(&seen.what, seen.at) {
@@ -176,12 +176,12 @@ impl Jury {
         }
     }
 
-    /// The warm-up is over.
+    /// Marks the end of the warm-up.
     pub fn faults_begin(&mut self, _now: Instant) {
         self.meter.faults_begin(self.judge.controller_count().sum(), self.judge.store_summary());
     }
 
-    /// All faults are off.
+    /// Marks the end of the last fault and the start of the recovery phase.
     pub fn quiet_begins(&mut self, now: Instant) {
         self.recovery.quiet_begins(now);
         self.look_for_recovery(now);
@@ -189,24 +189,24 @@ impl Jury {
         self.judge.quiet_begins(now);
     }
 
-    /// Somebody puts the cluster in order by hand: what comes back from now on does not do so by itself.
+    /// Marks an operator's intervention. Any later recovery was not automatic.
     pub fn intervene(&mut self, now: Instant) {
         self.recovery.intervene(now);
     }
 
-    /// Looks whether the cluster has recovered, if nothing is faulty. To be called about once a second.
+    /// Checks whether the cluster has recovered, if no fault is active. Call about once a second.
     pub fn look_for_recovery(&mut self, now: Instant) {
         if self.recovery.is_waiting() {
             self.recovery.look(now, &self.judge.unmet(now));
         }
     }
 
-    /// The producers send no more.
+    /// Marks the time at which the producers stop.
     pub fn producers_stop(&mut self, now: Instant) {
         self.judge.producers_stop(now);
     }
 
-    /// Looks at the liveness laws. True if all have held for long enough, or the deadline has passed.
+    /// Checks the liveness invariants. Returns true if all have held for long enough, or the deadline has passed.
     pub fn is_settled(&mut self, now: Instant) -> bool {
         let Some(quiet) = self.quiet else { return false };
         let unmet = self.judge.unmet(now);
@@ -224,7 +224,7 @@ impl Jury {
         }
         let by_laws = self.judge.deadline().unwrap_or(Instant::MAX);
         let deadline = self.limit.map_or(by_laws, |limit| (quiet + limit).min(by_laws));
-        // What began to hold just before the deadline is given the time to show that it stays.
+        // If they started to hold just before the deadline, allow the full hold time.
         self.held_since.is_none() && now > deadline
     }
 
@@ -233,7 +233,7 @@ impl Jury {
         self.judge.unmet(now)
     }
 
-    /// Whether a law is broken already.
+    /// Returns whether an invariant has been violated.
     pub fn is_broken(&self) -> bool {
         self.judge.first_violation().is_some()
     }
@@ -243,7 +243,7 @@ impl Jury {
         self.acknowledged.get(&partition).copied().unwrap_or(0)
     }
 
-    /// What it all came to. `ended_early` if the run broke off, so that nothing can be said of what would have come.
+    /// Returns the results. If `ended_early`, the run was aborted and eventual properties are not checked.
     pub fn finish(mut self, now: Instant, ended_early: bool) -> Judgement {
         let recovered = self.recovery.finish(!ended_early);
         let (whole, _) = self.judge.controller_count().times(now);
@@ -284,7 +284,7 @@ pub fn acks(scenario: &Scenario) -> Acks {
     scenario.workload.producers.iter().map(|group| group.config.acks).min().unwrap_or(Acks::All)
 }
 
-/// The producers' `acks` as it is written.
+/// Returns the producers' `acks` as written in a properties file.
 pub fn acks_word(scenario: &Scenario) -> String {
     models::options::OptionValue::show(&acks(scenario))
 }
@@ -303,22 +303,22 @@ fn facts(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Facts 
             ProcessKind::Producer { .. } => Kind::Producer,
             ProcessKind::Consumer { .. } => Kind::Consumer,
             ProcessKind::Session { .. } => Kind::Session,
-            // A judge of its own sees what it does.
+            // Mirror workers have their own checker.
             ProcessKind::Mirror { .. } => Kind::Elsewhere,
         },
         host: process.host,
         wanted: process.cluster == deployment.cluster && !matches!(process.kind, ProcessKind::Mirror { .. }),
     });
     let replication_factor = u32::from(workload.replication_factor);
-    // What a mirror writes into as well has records that nobody here has sent.
+    // Partitions that a mirror also writes to contain records that no local producer sent.
     let into = scenario.mirrors.iter().filter(|mirror| mirror.to == deployment.cluster && mirror.keeps_names());
     let shared: Vec<TopicPartition> = into.flat_map(|mirror| scenario.mirrored(mirror).1).collect();
     let partitions = workload.all_partitions().filter(|partition| !shared.contains(partition));
     let partitions = partitions.map(|partition| PartitionFacts { partition, replication_factor });
     let offsets_partitions = brokers.first().map_or(1, |b| b.config.offsets_topic_num_partitions);
     let offsets_factor = brokers.first().map_or(1, |b| b.config.offsets_topic_replication_factor);
-    // Where there is no group, nobody creates the topic. Workers of a mirror are one where they write.
-    // Those for the opposite direction, which write heartbeats, are another.
+    // The offsets topic exists only if there is a group. Mirror workers form one in their target cluster, and the
+    // workers that write heartbeats form another in the source.
     let beats = |mirror: &Mirror| mirror.from == deployment.cluster && mirror.config.connect.emit_heartbeats_enabled;
     let has_workers = scenario.mirrors.iter().any(|mirror| mirror.to == deployment.cluster || beats(mirror));
     let has_groups = has_workers || !workload.groups().is_empty();
@@ -365,7 +365,7 @@ fn facts(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Facts 
     }
 }
 
-/// Brokers whose protocol has leaders write the ISR to ZooKeeper.
+/// Returns the brokers that, as leaders, write the ISR directly to ZooKeeper.
 fn isr_writers(scenario: &Scenario) -> Vec<BrokerId> {
     let kafka = &scenario.cluster.kafka;
     let writes = |broker: &&Broker| !broker.config.rules(kafka.defects).0.has_alter_partition();
@@ -390,7 +390,7 @@ fn groups(scenario: &Scenario, deployment: &Deployment) -> Vec<GroupFacts> {
     scenario.workload.groups().into_iter().map(facts).collect()
 }
 
-/// How long a producer may leave the fate of a record open: blocked in `send()`, then on its way.
+/// Returns the longest time that a send may stay unresolved: `max.block.ms` plus `delivery.timeout.ms`.
 fn delivery(config: &ProducerConfig) -> Span {
     Span::from_ms(config.max_block_ms.into()) + Span::from_ms(config.delivery_timeout_ms.into())
 }

@@ -1,11 +1,11 @@
-//! Counts acknowledged records that are gone in the end, whatever the settings promised and whoever had read them before.
+//! Counts acknowledged records that are missing at the end of a run, even if the configuration allows the loss or a
+//! consumer has already read them.
 //!
-//! It also tells when records begin to be missing: a leader takes over without them, or one that was deposed and has not heard
-//! of it goes on acknowledging.
+//! It also reports when records go missing: a new leader lacks them, or a deposed leader keeps acknowledging writes.
 //!
-//! The laws ask whether a promise was broken; an operator who permits no loss asks what is missing. A record counts as kept
-//! if the last leader of its partition holds it, or would if retention had not deleted it there. If that leader has failed
-//! permanently, the longest surviving replica takes its place.
+//! The invariants check whether a guarantee was violated; this measures what was lost. A record is kept if its
+//! partition's last leader has it, or had it until retention deleted it. If that leader has failed permanently, the
+//! longest surviving replica is used instead.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,7 +19,7 @@ use serde::Serialize;
 
 use crate::story::faults::ActiveFaults;
 
-/// What is in the logs, and what was acknowledged.
+/// The replicas' logs and the acknowledged records.
 #[derive(Clone, Debug, Default)]
 pub struct Losses {
     logs: BTreeMap<(TopicPartition, ProcessId), SharedLog<ValueId>>,
@@ -51,34 +51,34 @@ pub struct Acknowledged {
 struct Partition {
     /// The newest leader and its epoch.
     leader: Option<(i32, ProcessId)>,
-    /// Everybody who holds itself for the leader.
+    /// The brokers that act as leader, including deposed ones.
     acting: Vec<ProcessId>,
     acknowledged: SharedLog<Acknowledged>,
     /// The record that consumers last read at each offset. Kept only where logs are not observed.
     read: BTreeMap<u64, ValueId>,
-    /// Acknowledged records that were told to be missing.
+    /// Number of acknowledged records already reported as missing.
     told: u64,
 }
 
-/// Acknowledged records begin to be missing.
+/// A loss of acknowledged records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Loss {
-    /// Of which partition.
+    /// The partition.
     pub partition: TopicPartition,
-    /// How many.
+    /// Number of records.
     pub records: u64,
-    /// Why.
+    /// The way in which they were lost.
     pub how: How,
 }
 
-/// How acknowledged records come to be missing.
+/// The way in which acknowledged records were lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum How {
-    /// This leader begins without them.
+    /// This broker became leader without them.
     NewLeader(ProcessId),
-    /// This one was deposed, and holds itself for the leader still.
+    /// This deposed leader acknowledged them.
     OldLeader(ProcessId),
-    /// Whoever acknowledged them had stepped down, or was gone, by the time the producer heard of it.
+    /// The leader had stepped down or died by the time the producer received the acknowledgement.
     Late,
 }
 
@@ -89,12 +89,12 @@ pub struct Lost {
     pub records: u64,
     /// Partitions that lost any.
     pub partitions: u64,
-    /// The one that lost most.
+    /// The partition that lost the most.
     pub worst: Option<TopicPartition>,
 }
 
 impl Losses {
-    /// Takes an observation. Returns what it shows to be missing from now on.
+    /// Handles an observation and returns any new loss that it reveals.
     pub fn observe(&mut self, seen: &Observed) -> Option<Loss> {
         match &seen.what {
             Observation::Append { partition, base_offset, values, .. } => {
@@ -103,7 +103,7 @@ impl Losses {
                 log.extend(values.iter().copied());
             }
             Observation::Truncate { partition, to, reason: TruncateReason::Full, .. } => {
-                // It begins where the leader's log begins now; what lies before was deleted there.
+                // The replica restarts at the leader's log start offset. Records deleted before it still count as kept.
                 let leader = self.partitions.get(partition).and_then(|partition| partition.leader);
                 let log = leader.and_then(|(_, leader)| self.logs.get(&(*partition, leader)));
                 let mut below = log.cloned().unwrap_or_default();
@@ -189,12 +189,12 @@ impl Losses {
         Some(Loss { partition, records: 1, how: by.map_or(How::Late, |old| How::OldLeader(*old)) })
     }
 
-    /// Acknowledged records that the last leaders do not hold.
+    /// Returns the number of acknowledged records that the last leaders lack.
     pub fn count(&self) -> u64 {
         self.total().records
     }
 
-    /// The same by partition.
+    /// Returns the totals of lost records and affected partitions.
     pub fn total(&self) -> Lost {
         let mut lost: BTreeMap<TopicPartition, u64> = BTreeMap::new();
         self.missing().for_each(|(partition, _)| *lost.entry(partition).or_default() += 1);
@@ -292,7 +292,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_last_leader_lacks_is_lost_however_often_it_was_read() {
+    fn records_that_the_last_leader_lacks_are_lost() {
         let mut losses = Losses::default();
         let begin = |leader_epoch| Observation::LeaderBegin { partition: PARTITION, leader_epoch, leo: 0 };
         see(&mut losses, 1, begin(0));
@@ -323,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_deposed_leader_acknowledges_is_told_at_once_and_once() {
+    fn records_acknowledged_by_a_deposed_leader_are_reported_immediately_and_once() {
         let mut losses = Losses::default();
         let begin = |leader_epoch| Observation::LeaderBegin { partition: PARTITION, leader_epoch, leo: 0 };
         let ok = |value, offset| {
@@ -338,7 +338,7 @@ mod tests {
         assert_eq!(see(&mut losses, 2, begin(1)), loss(1, How::NewLeader(ProcessId(2))));
         append(&mut losses, 1, 2, &[9]);
         assert_eq!(see(&mut losses, 3, ok(9, 2)), loss(1, How::OldLeader(ProcessId(1))));
-        assert_eq!(see(&mut losses, 2, begin(2)), None, "both were told");
+        assert_eq!(see(&mut losses, 2, begin(2)), None, "both were already reported");
         assert_eq!(losses.total(), Lost { records: 2, partitions: 1, worst: Some(PARTITION) });
     }
 }

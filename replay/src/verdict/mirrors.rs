@@ -1,4 +1,4 @@
-//! The judge of each mirror, and who is shown to it.
+//! Routes observations to each mirror's checker.
 
 use models::id::{ClusterId, ProcessId};
 use models::laws::{LawReport, MirrorFacts, MirrorFigures, MirrorJudge, Outcome};
@@ -11,23 +11,23 @@ use scenarios::schedule::Schedule;
 
 use super::permanent::PermanentFaults;
 
-/// What asking coordinators and writing a checkpoint may take.
+/// Time allowed for fetching a group's offsets and writing a checkpoint.
 const UNDER_WAY: Span = Span::from_secs(10);
-/// What workers may need beside the time for which tasks are held back: a connection that is retransmitted for two minutes, a
-/// rebalance, and the way through what has piled up.
+/// Time allowed for workers to recover, in addition to the scheduled rebalance delay: two minutes of TCP
+/// retransmission, a rebalance, and the backlog.
 const RECOVERY: Span = Span::from_secs(240);
 
-/// Whom a process is to a mirror.
+/// A process's role in a mirror.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Part {
     Source,
     Worker,
-    /// Reads in the cluster that holds the copies.
+    /// A consumer in the target cluster.
     Reader,
     Nobody,
 }
 
-/// The jury of a mirror.
+/// Checks one mirror.
 #[derive(Clone, Debug)]
 pub struct MirrorJury {
     name: String,
@@ -39,19 +39,19 @@ pub struct MirrorJury {
     permanent: PermanentFaults,
 }
 
-/// What became of a mirror.
+/// The results of one mirror.
 #[derive(Clone, Debug)]
 pub struct MirrorVerdict {
     /// Its name, such as `west-east`.
     pub name: String,
-    /// The laws on mirrors that judged something, or say why they did not.
+    /// Reports of the invariants that were checked, or that state why they were not.
     pub reports: Vec<LawReport>,
-    /// What it came to in numbers.
+    /// The mirror's metrics.
     pub figures: MirrorFigures,
 }
 
 impl MirrorJury {
-    /// One for each mirror of a scenario whose warm-up ends at `start`.
+    /// Creates a checker for each mirror of a scenario whose warm-up ends at `start`.
     pub fn all(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Vec<Self> {
         let jury = |(index, mirror): (usize, &Mirror)| {
             let part = |process: &Process| match &process.kind {
@@ -91,7 +91,7 @@ impl MirrorJury {
         scenario.mirrors.iter().enumerate().map(jury).collect()
     }
 
-    /// The cluster that it copies into.
+    /// Returns the target cluster.
     pub fn target(&self) -> ClusterId {
         self.target
     }
@@ -101,7 +101,7 @@ impl MirrorJury {
         self.permanent.set_schedule(schedule);
     }
 
-    /// Takes an observation.
+    /// Handles an observation.
     pub fn observe(&mut self, seen: &Observed) {
         if self.permanent.begun(&seen.what).and_then(|(fault, scope)| self.permanent.damage(fault, scope)).is_some() {
             self.judge.on_permanent_fault();
@@ -115,18 +115,18 @@ impl MirrorJury {
         }
     }
 
-    /// Measures the lag. To be called about once a second.
+    /// Samples the lag. Call about once a second.
     pub fn look(&mut self, now: Instant) {
         self.judge.look(now);
     }
 
-    /// All faults are off.
+    /// Marks the end of the last fault.
     pub fn quiet_begins(&mut self, now: Instant) {
         self.quiet = Some(now);
         self.judge.quiet_begins(now);
     }
 
-    /// Whether it has caught up, or has had its time.
+    /// Returns whether the mirror has caught up or its deadline has passed.
     pub fn is_settled(&self, now: Instant) -> bool {
         let limit = self.limit.and_then(|limit| Some(self.quiet? + limit));
         let deadline = [self.judge.deadline(), limit].into_iter().flatten().min();
@@ -138,12 +138,12 @@ impl MirrorJury {
         self.judge.has_everything()
     }
 
-    /// Whether a law is broken already.
+    /// Returns whether an invariant has been violated.
     pub fn is_broken(&self) -> bool {
         self.judge.is_broken()
     }
 
-    /// What it all came to. `ended_early` if the run broke off.
+    /// Returns the results. `ended_early` is true if the run was aborted.
     pub fn finish(self, now: Instant, ended_early: bool) -> MirrorVerdict {
         let (mut reports, figures) = self.judge.finish(now, ended_early);
         for report in &mut reports {

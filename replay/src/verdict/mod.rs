@@ -1,5 +1,5 @@
-//! What observations come to: laws held or broken, expectations met, records lost, how long recovery took. Nothing here knows where
-//! the observations come from.
+//! The results of a run: invariants, expectations, lost records and recovery time. They are computed only from
+//! observations, whether simulated or real.
 
 mod answers;
 mod checks;

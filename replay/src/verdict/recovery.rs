@@ -1,6 +1,6 @@
-//! When a cluster was itself again: from the end of the last fault until every liveness law held, and went on holding.
+//! Measures recovery time: from the end of the last fault until every liveness invariant holds and keeps holding.
 //!
-//! A fault often ends long before the quiet phase begins, so the laws are looked at whenever nothing is faulty.
+//! A fault often ends long before the recovery phase starts, so the invariants are checked whenever no fault is active.
 
 use std::collections::BTreeMap;
 
@@ -8,13 +8,13 @@ use models::laws::{Law, Unmet};
 use models::observation::Observation;
 use models::time::{Instant, Span};
 
-/// At the moment of the heal some laws have not had the time to notice anything.
+/// Minimum hold time. Just after a fault ends, some invariants cannot yet reflect its effects.
 const SHORTEST_HOLD: Span = Span::from_secs(2);
 
-/// Follows faults and what the cluster still waits for.
+/// Tracks faults and unmet liveness conditions.
 #[derive(Clone, Debug)]
 pub struct Watch {
-    /// For how long everything has to hold.
+    /// Time for which all invariants must hold.
     hold: Span,
     active: u32,
     any_fault: bool,
@@ -23,24 +23,25 @@ pub struct Watch {
     is_over: bool,
     /// Time before which a permanent fault may still be undetected, so that recovery is not final.
     not_before: Instant,
-    /// Liveness laws that did not hold after the heal, with the moment from which on they did.
+    /// Liveness invariants that were unmet after the last fault, with the time at which each recovered.
     back: BTreeMap<Law, Option<Instant>>,
 }
 
-/// What came of it.
+/// The measured recovery.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Recovery {
     /// Time of the last fault event: the end of a temporary fault or the beginning of a permanent one. `None` if there was
     /// no fault, or if the run ended during a temporary one.
     pub healed: Option<Instant>,
-    /// From then until every liveness law held; `None` if they did not hold for long enough to be sure. Zero without faults.
+    /// Time from then until every liveness invariant held. `None` if they did not hold for long enough; zero without
+    /// faults.
     pub took: Option<Span>,
-    /// The laws that did not hold at the heal, or broke later: how long after the heal each held again, the slowest first.
+    /// Recovery time of each invariant that was unmet at or after that time, slowest first.
     pub back: Vec<(Law, Span)>,
 }
 
 impl Watch {
-    /// Before the first fault. A cluster has recovered when everything has held for `hold`, seen more than once.
+    /// Creates a tracker. A cluster has recovered once all invariants have held for `hold`, over more than one check.
     pub fn new(hold: Span) -> Self {
         Self {
             hold: hold.max(SHORTEST_HOLD),
@@ -54,7 +55,7 @@ impl Watch {
         }
     }
 
-    /// Follows the faults. Returns true when the last of them ends.
+    /// Handles an observation. Returns true when the last active fault ends.
     pub fn observe(&mut self, what: &Observation, at: Instant) -> bool {
         match what {
             Observation::FaultBegin { .. } => {
@@ -82,23 +83,23 @@ impl Watch {
         self.not_before = detected_by;
     }
 
-    /// Somebody intervenes: recovery begins anew.
+    /// Restarts the measurement after an operator's intervention.
     pub fn intervene(&mut self, at: Instant) {
         *self = Self { any_fault: true, healed: Some(at), ..Self::new(self.hold) };
     }
 
-    /// All faults are off, whatever was heard of their ends.
+    /// Marks all faults as ended, even if their ends were not observed.
     pub fn quiet_begins(&mut self, at: Instant) {
         self.active = 0;
         self.healed.get_or_insert(at);
     }
 
-    /// Whether it is worth looking at the liveness laws.
+    /// Returns whether recovery is pending, so that the liveness invariants need checking.
     pub fn is_waiting(&self) -> bool {
         self.healed.is_some() && !self.is_over
     }
 
-    /// Takes what does not hold now.
+    /// Records the conditions that are unmet at `now`.
     pub fn look(&mut self, now: Instant, unmet: &[Unmet]) {
         if !self.is_waiting() {
             return;
@@ -116,7 +117,7 @@ impl Watch {
         }
     }
 
-    /// What it came to. What holds at the end of a `complete` run, one that did not break off, counts as having lasted.
+    /// Returns the result. If the run is `complete`, conditions that hold at its end count as recovered.
     pub fn finish(&self, complete: bool) -> Recovery {
         let since = |at: Instant| at - self.healed.unwrap_or(at);
         let mut back: Vec<_> = self.back.iter().filter_map(|(law, at)| Some((*law, since((*at)?)))).collect();
@@ -151,7 +152,7 @@ mod tests {
         watch.observe(&Observation::FaultEnd { fault: FaultId(0) }, at(seconds));
     }
 
-    /// Looks once a second; `laws` do not hold.
+    /// Checks once a second, with the given invariants unmet.
     fn look(watch: &mut Watch, seconds: std::ops::Range<u64>, laws: &[Law]) {
         let unmet = |law: &Law| Unmet { law: *law, what: String::new(), since: Instant::ZERO };
         let unmet: Vec<_> = laws.iter().map(unmet).collect();
@@ -159,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn it_counts_from_the_end_of_the_last_fault_and_not_from_the_quiet_phase() {
+    fn it_counts_from_the_end_of_the_last_fault_and_not_from_the_recovery_phase() {
         let mut watch = Watch::new(HOLD);
         begin(&mut watch, 10);
         begin(&mut watch, 12);
@@ -177,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn what_holds_for_a_moment_only_has_not_recovered() {
+    fn holding_only_briefly_is_not_recovery() {
         let mut watch = Watch::new(HOLD);
         begin(&mut watch, 10);
         end(&mut watch, 20);

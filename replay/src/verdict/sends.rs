@@ -1,4 +1,4 @@
-//! What reports and expectations count of producers' records, and for how long producers waited.
+//! Helpers for counting sends and measuring how long producers wait.
 
 use std::collections::BTreeSet;
 
@@ -6,12 +6,12 @@ use models::id::ValueId;
 use models::observation::Observation;
 use models::time::{Instant, Span};
 
-/// Records that were handed over before the start-up ended, and whose fate was open then: it is no figure of the run.
+/// Records sent during the warm-up and still pending at its end. They are excluded from the run's metrics.
 #[derive(Clone, Debug, Default)]
 pub struct Early(BTreeSet<ValueId>);
 
 impl Early {
-    /// Takes an observation; `started` when the start-up is over. Returns whether it tells the fate of such a record.
+    /// Handles an observation; `started` is true after the warm-up. Returns whether it is the outcome of such a record.
     pub fn observe(&mut self, what: &Observation, started: bool) -> bool {
         match what {
             Observation::Send { value, .. } if !started => {
@@ -26,32 +26,32 @@ impl Early {
     }
 }
 
-/// Times in which records were handed over and none was acknowledged.
+/// Tracks periods in which records were sent and none was acknowledged.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Waiting {
-    /// The first record since the last acknowledgement.
+    /// Time of the first send since the last acknowledgement.
     since: Option<Instant>,
     longest: Span,
 }
 
 impl Waiting {
-    /// A record is handed over.
+    /// Records a send.
     pub fn sent(&mut self, at: Instant) {
         self.since.get_or_insert(at);
     }
 
-    /// A record is acknowledged, or nobody waits any more.
+    /// Ends the current period, on an acknowledgement or when the producers stop.
     pub fn ends(&mut self, at: Instant) {
         self.longest = self.longest(at);
         self.since = None;
     }
 
-    /// The first record that waits for an acknowledgement, if any does.
+    /// Returns the start of the current period, if there is one.
     pub fn since(&self) -> Option<Instant> {
         self.since
     }
 
-    /// The longest of these times by `now`.
+    /// Returns the longest period up to `now`.
     pub fn longest(&self, now: Instant) -> Span {
         self.longest.max(self.since.map_or(Span::ZERO, |since| now.since(since)))
     }
@@ -78,7 +78,7 @@ mod tests {
     }
 
     #[test]
-    fn what_becomes_of_a_record_of_the_start_up_is_told_once() {
+    fn the_outcome_of_a_warm_up_record_is_reported_once() {
         let partition = TopicPartition { topic: Topic(0), partition: 0 };
         let end =
             |value| Observation::SendUnknown { partition, value: ValueId(value), error: ErrorCode::RequestTimedOut };

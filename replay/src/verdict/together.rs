@@ -1,21 +1,22 @@
-//! The judgement of several clusters as one: what a campaign, an exit status and shrinking ask for.
+//! Combines the results of several clusters into one, for campaigns, the exit status and shrinking.
 
 use models::laws::{Coverage, LawReport, Outcome, ServiceLevels, Violation};
 
 use super::judge::Judgement;
 use super::mirrors::MirrorVerdict;
 
-/// Law by law whether it was broken anywhere, and of every figure the worst or the sum. What was broken tells in which cluster.
+/// Combines clusters' results. An invariant is violated if it is in any cluster, whose name then prefixes the message.
+/// Metrics take the worst value or the sum.
 ///
 /// # Panics
-/// If there is no judgement.
+/// If `clusters` is empty.
 pub fn together(clusters: &[(String, Judgement)]) -> Judgement {
     let mut clusters = clusters.iter().map(|(name, judgement)| named(name, judgement.clone()));
     let first = clusters.next().expect("a run has a cluster");
     clusters.fold(first, join)
 }
 
-/// Takes in what the laws on mirrors came to.
+/// Adds the results of the mirroring invariants.
 pub fn with_mirrors(mut all: Judgement, mirrors: &[MirrorVerdict]) -> Judgement {
     for report in mirrors.iter().flat_map(|mirror| &mirror.reports) {
         if let Some(known) = all.reports.iter_mut().find(|known| known.law == report.law) {
@@ -25,7 +26,7 @@ pub fn with_mirrors(mut all: Judgement, mirrors: &[MirrorVerdict]) -> Judgement 
     all
 }
 
-/// Puts the cluster's name in front of all that is told in words.
+/// Prefixes every message with the cluster's name.
 fn named(cluster: &str, mut judgement: Judgement) -> Judgement {
     for report in &mut judgement.reports {
         if let Outcome::Broken(violation) = &mut report.outcome {
@@ -63,7 +64,7 @@ fn join(mut all: Judgement, other: Judgement) -> Judgement {
 }
 
 fn join_reports(all: &mut LawReport, other: LawReport) {
-    debug_assert_eq!(all.law, other.law, "every cluster is judged by all laws, in one order");
+    debug_assert_eq!(all.law, other.law, "every cluster reports all invariants in the same order");
     all.judged += other.judged;
     all.permitted += other.permitted;
     all.notes.extend(other.notes);
