@@ -1,4 +1,4 @@
-//! Measured runs, a JSON object a line.
+//! Runs measured on real ZooKeeper ensembles, one JSON object per line.
 
 use std::collections::BTreeMap;
 
@@ -9,12 +9,12 @@ use super::story::{Role, SessionStory, Side, Story};
 /// A measured run.
 #[derive(Clone, Debug, Deserialize)]
 pub struct LabRun {
-    /// The case that the run repeats: runs of the same name are compared together. `key=value` words in it, between slashes,
-    /// are kernel settings, which are recorded nowhere else.
+    /// The run's case; runs with the same name are compared together. Its `/`-separated `key=value` parts are kernel
+    /// settings, which are recorded nowhere else.
     pub case: String,
     /// Server to site, `A` or `B`; servers are `s1`, `s2` ... by sid.
     pub sites: BTreeMap<String, String>,
-    /// Who led when the fault began.
+    /// The leader when the fault began.
     pub leader0: String,
     /// `cut`, `oneway-ab`, `oneway-ba`, `kill` or `stop`; the last two hit the leader.
     pub fault: String,
@@ -23,10 +23,10 @@ pub struct LabRun {
     pub rtt_ms: f64,
     /// Settings.
     pub conf: Conf,
-    /// When the fault began and ended, ms since the epoch.
+    /// Start of the fault in ms since the Unix epoch; `t_heal` is its end.
     t_fault: f64,
     t_heal: f64,
-    /// Whether all was well again within the time allowed.
+    /// Whether the ensemble recovered within the time allowed.
     pub recovered: bool,
     clients: BTreeMap<String, Client>,
     events: Vec<Event>,
@@ -35,7 +35,7 @@ pub struct LabRun {
 /// The settings of a measured run.
 #[derive(Clone, Debug, Deserialize)]
 pub struct Conf {
-    /// The release.
+    /// The ZooKeeper version.
     pub zk: String,
     /// `tickTime`, ms.
     #[serde(rename = "tickTime")]
@@ -50,7 +50,7 @@ pub struct Conf {
     pub session_ms: u64,
     /// From the result of a write to the next one, ms.
     pub pause_ms: u64,
-    /// Lines of `zoo.cfg` on top.
+    /// Additional lines of `zoo.cfg`.
     #[serde(default)]
     pub extra: Vec<String>,
 }
@@ -78,17 +78,17 @@ struct Event {
     dt: f64,
 }
 
-/// The measured runs by case, and what was passed over.
+/// The measured runs by case, and the lines that were skipped.
 #[derive(Clone, Debug, Default)]
 pub struct Measured {
     /// Runs by case.
     pub cases: BTreeMap<String, Vec<LabRun>>,
-    /// Lines that are no complete run, with the reason.
+    /// Lines that are not a complete run, with the reason.
     pub skipped: Vec<String>,
 }
 
 impl Measured {
-    /// Reads a file of observations. Lines that are no complete run are passed over.
+    /// Reads a file of measurements, skipping lines that are not a complete run.
     pub fn read(text: &str) -> Self {
         let mut measured = Self::default();
         for (number, line) in text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty()) {
@@ -105,58 +105,58 @@ impl Measured {
 }
 
 impl LabRun {
-    /// When the fault began, ms since the epoch.
+    /// Returns the start of the fault in ms since the Unix epoch.
     pub fn fault_at_ms(&self) -> f64 {
         self.t_fault + self.late("fault")
     }
 
-    /// How long the fault lasted, ms.
+    /// Returns the duration of the fault in ms.
     pub fn duration_ms(&self) -> f64 {
         self.t_heal + self.late("heal") - self.fault_at_ms()
     }
 
-    /// How much later than the moment recorded, the middle of its command, a packet filter was in force or gone, ms. Signals take
-    /// effect at once.
+    /// Returns the ms between the recorded time (the middle of the command) and a packet filter being added or removed.
+    /// Signals take effect immediately.
     fn late(&self, what: &str) -> f64 {
         let share = if what == "fault" { FILTER_ADDED } else { FILTERS_FLUSHED };
         let command = self.events.iter().find(|event| event.src == "lab" && event.kind == what);
         command.filter(|_| !self.kills() && !self.pauses()).map_or(0.0, |event| event.took_ms * (share - 0.5))
     }
 
-    /// The servers in the order of their sids, with their sites.
+    /// Returns the servers and their sites, in sid order.
     pub fn servers(&self) -> Vec<(&str, &str)> {
         let mut servers: Vec<_> = self.sites.iter().map(|(name, site)| (name.as_str(), site.as_str())).collect();
         servers.sort_by_key(|(name, _)| sid(name));
         servers
     }
 
-    /// The site of the leader.
+    /// Returns the leader's site.
     pub fn leader_site(&self) -> &str {
         &self.sites[&self.leader0]
     }
 
-    /// The position of the leader among [`LabRun::servers`].
+    /// Returns the leader's index in [`LabRun::servers`].
     pub fn leader(&self) -> usize {
         self.servers().iter().position(|(name, _)| *name == self.leader0).unwrap_or(0)
     }
 
-    /// Whether the leader was killed; its process was started anew at the end of the fault.
+    /// Returns whether the leader was killed and then restarted at the end of the fault.
     pub fn kills(&self) -> bool {
         self.fault == "kill"
     }
 
-    /// Whether the leader was stopped in its tracks.
+    /// Returns whether the leader was paused.
     pub fn pauses(&self) -> bool {
         self.fault == "stop"
     }
 
-    /// How long before the end of the fault the moment recorded for it was, ms.
+    /// Returns the ms by which the recorded end of the fault preceded the actual one.
     pub fn heal_recorded_early_ms(&self) -> f64 {
         self.late("heal")
     }
 
-    /// When the leader had begun to serve, ms before the fault, if the run recorded it: its checks come a tick after the other
-    /// from then on.
+    /// Returns the ms before the fault at which the leader began to serve, if recorded. Its quorum checks run every
+    /// tick from then on.
     pub fn led_since(&self) -> Option<f64> {
         let begins = |event: &&Event| event.src == self.leader0 && role(&event.msg) == Some(Role::Leading);
         self.events
@@ -167,8 +167,8 @@ impl LabRun {
             .reduce(f64::min)
     }
 
-    /// The order in which a client tries its servers, from the one that it was connected to when the fault began: what its
-    /// attempts afterwards show of the shuffle that was made at its start. Empty if the run did not record it.
+    /// Returns the order in which a client tries its servers, starting with the one it was connected to when the fault
+    /// began. The order is inferred from its later connection attempts, and is empty if the run did not record them.
     pub fn tries(&self, client: &str) -> Vec<u8> {
         let of_client = |event: &&Event| event.src.strip_prefix("client:") == Some(client);
         let mut tried: Vec<(f64, u8, bool)> = self.events.iter().filter(of_client).filter_map(Event::tries).collect();
@@ -176,7 +176,7 @@ impl LabRun {
         let Some(&(since, first, _)) = tried.iter().rfind(|(at, _, confirmed)| *confirmed && *at < 0.0) else {
             return Vec::new();
         };
-        // A new handle, after an expiry, makes a shuffle of its own; it comes round to no server twice before.
+        // After an expiry, a new handle shuffles again. Until then no server comes up twice.
         let mut order = vec![first];
         for (_, server, _) in tried.iter().filter(|(at, _, confirmed)| *at > since && !confirmed) {
             if order.contains(server) {
@@ -187,7 +187,7 @@ impl LabRun {
         order
     }
 
-    /// What happened.
+    /// Returns the summary of the run's events.
     pub fn story(&self) -> Story {
         let servers = self.servers();
         let position = |name: &str| servers.iter().position(|(server, _)| *server == name);
@@ -224,7 +224,8 @@ impl LabRun {
 }
 
 impl Event {
-    /// The server that the client's log line names, and whether it confirmed the session or was only tried.
+    /// Returns the time of a client's log line, the server it names, and whether that confirmed the session or was only
+    /// tried.
     fn tries(&self) -> Option<(f64, u8, bool)> {
         let confirmed = self.msg.strip_prefix("Session establishment complete on server ");
         let server = confirmed.or_else(|| self.msg.strip_prefix("Opening socket connection to server "))?;
@@ -233,7 +234,7 @@ impl Event {
 }
 
 impl Client {
-    /// `begun`: how much later than recorded the fault was.
+    /// `begun` is the delay between the recorded and the actual start of the fault.
     fn story(&self, begun: f64) -> SessionStory {
         SessionStory {
             first_contact: self.first_ok_completed_after_heal_ms,
@@ -247,23 +248,23 @@ impl Client {
     }
 }
 
-/// The share of its command after which a packet filter that is added is in force. Measured: packets were sent 0.3 ms apart while
-/// the rig's own commands ran 117 times each on a machine as busy as the rig's; mean 0.70, median 0.70.
+/// Fraction of the command's duration after which an added packet filter takes effect. Measured by sending packets 0.3
+/// ms apart while running each of the rig's commands 117 times on an equally loaded machine: mean 0.70, median 0.70.
 const FILTER_ADDED: f64 = 0.7;
-/// The same for filters that are flushed: mean 0.51, median 0.53. The command lasts longer after its effect than one that
-/// adds filters, since it waits until the kernel has let go of the rules (a grace period of RCU).
+/// The same for flushed filters: mean 0.51, median 0.53. This command runs longer after its effect, because it waits
+/// for the kernel to release the rules (an RCU grace period).
 const FILTERS_FLUSHED: f64 = 0.5;
 
-/// Where nothing had recovered so long after the heal, ms, the rig killed its clients: 151 s of patience, and 4 s. Sessions that
-/// leaders let expire afterwards tell of that.
+/// Time after the end of the fault at which the rig killed its clients if nothing had recovered, in ms: a 151 s timeout
+/// plus 4 s. Later session expirations are caused by that.
 const CLIENTS_END: f64 = 155_000.0;
 
-/// `s3` is 3.
+/// Parses a server name: `s3` is 3.
 fn sid(name: &str) -> u8 {
     name.trim_start_matches(|c: char| !c.is_ascii_digit()).parse().unwrap_or(0)
 }
 
-/// The role that a server's log line tells of.
+/// Returns the role that a server's log line reports.
 fn role(message: &str) -> Option<Role> {
     match message {
         "LOOKING" => Some(Role::Looking),

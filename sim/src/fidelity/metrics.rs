@@ -1,98 +1,98 @@
-//! The measures that are taken of a story.
+//! The metrics computed from a run.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::story::{Role, Side, Story};
 use super::{kafka, kraft, mirror};
 
-/// What is measured.
+/// A numeric metric of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Metric {
     /// The first follower at another site than the leader goes LOOKING, ms after the fault.
     FarLooking,
     /// The first follower at the leader's site goes LOOKING, ms after the fault.
     NearLooking,
-    /// The leader gives up its role, ms after the fault.
+    /// The leader steps down, ms after the fault.
     StepDown,
     /// The first new leader serves while the fault lasts, ms after the fault.
     NewLeader,
     /// The first new leader serves after the heal, ms after the heal.
     ElectedAfterHeal,
-    /// All servers serve under one leader, for good, ms after the heal.
+    /// All servers serve under one leader permanently, ms after the heal.
     AllServing,
-    /// Two servers that run call themselves serving leader, ms altogether.
+    /// Total time for which two running servers both serve as leader, ms.
     Overlap,
-    /// A leader lets the first session expire, ms after the fault.
+    /// A leader expires the first session, ms after the fault.
     FirstExpiry,
-    /// Sessions that leaders let expire.
+    /// Sessions expired by leaders.
     Expiring,
-    /// The first write done after the moment recorded for the heal, ms after that moment.
+    /// The first write completed after the recorded end of the fault, ms after that time.
     FirstContact(Side),
     /// The longest time between two acknowledged writes, ms.
     LongestGap(Side),
     /// The first loss of the connection, ms after the fault.
     Disconnected(Side),
-    /// Writes of unknown outcome, all clients together.
+    /// Indeterminate writes, summed over all clients.
     Unknown,
-    /// Of those, applied.
+    /// Indeterminate writes that were applied.
     UnknownApplied,
-    /// Of a run of Kafka.
+    /// A metric of a Kafka run.
     Kafka(kafka::metrics::Metric),
-    /// Of a run of MirrorMaker.
+    /// A metric of a MirrorMaker run.
     Mirror(mirror::metrics::Metric),
-    /// Of a run in KRaft mode.
+    /// A metric of a KRaft run.
     Kraft(kraft::metrics::Metric),
 }
 
-/// How a run went on the whole.
+/// The overall outcome of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Branch {
-    /// Nobody was elected.
+    /// No election took place.
     NoElection,
     /// One leader was elected.
     NewElection,
-    /// The first leader that was elected did not come to serve at once: its followers had to look again.
+    /// The first elected leader did not start serving promptly, so its followers went LOOKING again.
     SecondElection,
-    /// Writes never came back.
+    /// Writes never resumed.
     Stall,
-    /// Of a run of Kafka: all sessions of brokers lived on.
+    /// Kafka: all broker sessions survived.
     NothingMoved,
-    /// The sessions of brokers ended, the controller's did not.
+    /// Kafka: some broker sessions expired, but not the controller's.
     SessionsEnded,
-    /// Another controller was elected.
+    /// Kafka: another controller was elected.
     ControllerMoved,
-    /// Of a run of MirrorMaker: its worker kept its tasks.
+    /// MirrorMaker: the worker kept its tasks.
     TasksKept,
-    /// It dropped them.
+    /// MirrorMaker: the worker dropped its tasks.
     TasksDropped,
 }
 
-/// What is either so or not so.
+/// A categorical metric, which is compared for equality.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Category {
     /// Sessions that a client lost.
     SessionsLost(Side),
     /// Acknowledged writes lost.
     AcknowledgedLost,
-    /// Who led after the fault, as a set of sids.
+    /// The servers that led after the fault, as a set of sids.
     Leaders,
 }
 
-/// The measures of a run.
+/// The metrics of a run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Measures {
-    /// How it went.
+    /// The overall outcome.
     pub branch: Branch,
-    /// Numbers; what did not happen is missing.
+    /// Numeric metrics; those of events that did not happen are absent.
     pub numbers: BTreeMap<Metric, f64>,
-    /// Categories.
+    /// Categorical metrics.
     pub categories: BTreeMap<Category, String>,
-    /// What times of a measured run are exact to, ms.
+    /// The accuracy of a measured run's times, in ms.
     pub resolution: f64,
 }
 
 impl Metric {
-    /// Its words.
+    /// Returns the metric's name in reports.
     pub fn name(self) -> String {
         match self {
             Self::FarLooking => "far follower LOOKING (ms after fault)".to_owned(),
@@ -115,7 +115,7 @@ impl Metric {
         }
     }
 
-    /// Whether it counts things; the others are times.
+    /// Returns whether it is a count rather than a time.
     pub fn is_count(self) -> bool {
         match self {
             Self::Kafka(metric) => metric.is_count(),
@@ -125,7 +125,8 @@ impl Metric {
         }
     }
 
-    /// Differences below this say nothing, however many runs were measured, whose times are exact to `resolution` ms.
+    /// Returns the smallest meaningful difference for runs whose times are accurate to `resolution` ms, however many
+    /// were measured.
     pub fn grain(self, resolution: f64) -> f64 {
         match self {
             Self::Kafka(metric) => metric.grain(resolution),
@@ -135,7 +136,7 @@ impl Metric {
         }
     }
 
-    /// Whether a busy machine made it late: then the least value counts, not the median.
+    /// Returns whether machine load delayed it, so that the minimum is used instead of the median.
     pub fn may_be_late(self) -> bool {
         match self {
             Self::Kafka(metric) => metric.may_be_late(),
@@ -145,14 +146,14 @@ impl Metric {
         }
     }
 
-    /// Whether a busy machine made it early: then the largest value counts.
+    /// Returns whether machine load made it early, so that the maximum is used.
     pub fn may_be_early(self) -> bool {
         matches!(self, Self::Kraft(metric) if metric.may_be_early())
     }
 }
 
 impl Branch {
-    /// All of them.
+    /// All branches.
     pub const ALL: [Self; 9] = [
         Self::NoElection,
         Self::NewElection,
@@ -165,7 +166,7 @@ impl Branch {
         Self::TasksDropped,
     ];
 
-    /// Its words.
+    /// Returns the branch's name in reports.
     pub fn name(self) -> &'static str {
         match self {
             Self::NoElection => "no election",
@@ -182,7 +183,7 @@ impl Branch {
 }
 
 impl Category {
-    /// Its words.
+    /// Returns the category's name in reports.
     pub fn name(self) -> String {
         match self {
             Self::SessionsLost(side) => format!("{}: sessions lost", side.name()),
@@ -192,7 +193,7 @@ impl Category {
     }
 }
 
-/// Takes the measures of a story.
+/// Computes the metrics of a ZooKeeper run.
 pub fn measure(story: &Story) -> Measures {
     let first = |after: f64, wanted: &dyn Fn(usize, Role) -> bool| {
         let found = story.roles.iter().find(|(at, server, role)| *at >= after && wanted(*server, *role));
@@ -248,7 +249,7 @@ fn branch(story: &Story) -> Branch {
     }
 }
 
-/// From its election a leader serves within this time, ms, unless its followers fail to join it.
+/// Time in ms within which an elected leader starts serving, unless its followers fail to join.
 const AT_ONCE: f64 = 5_000.0;
 
 fn categories(story: &Story) -> BTreeMap<Category, String> {
@@ -267,11 +268,11 @@ fn categories(story: &Story) -> BTreeMap<Category, String> {
     categories
 }
 
-/// What the roles of all servers come to over time.
+/// A summary of all servers' roles over time.
 struct Course {
-    /// Since when all have served under one leader; `None` if they do not in the end.
+    /// Time since which all servers have served under one leader; `None` if they do not at the end.
     well_since: Option<f64>,
-    /// How long two servers that run were leading at once.
+    /// Total time for which two running servers were both leading.
     overlap: f64,
 }
 
@@ -290,7 +291,7 @@ impl Course {
             if leading > 1 {
                 two_since = two_since.or(Some(*at));
             } else if let Some(since) = two_since.take() {
-                // A leader that stands still leads nobody.
+                // A paused leader does not count.
                 let from = if story.paused { since.max(story.heal) } else { since };
                 course.overlap += (at - from).max(0.0);
             }

@@ -1,5 +1,5 @@
-//! The rig of a measured run of Kafka as a scenario: brokers and ZooKeeper servers over two sites, and at each site a host with
-//! two producers and a consumer.
+//! Builds a scenario from the test rig of a measured Kafka run: brokers and ZooKeeper servers across two sites, and at
+//! each site a host with two producers and a consumer.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -27,34 +27,35 @@ use super::lab::{KafkaRun, Starts};
 use super::story::Site;
 use crate::fidelity::rig::{BRIDGE, HEAD_START, RAM_DISK, START_UP};
 
-/// From the last start of a process until faults begin: topics are created, and traffic flows for 10 s.
+/// Time from the last process start until faults begin. Topics are created, and traffic flows for 10 s.
 const STEADY: Span = Span::from_secs(20);
-/// Jitter of the line between the sites.
+/// Jitter of the link between the sites.
 const JITTER: Span = Span::from_us(200);
-/// `mkfs.ext4` gives an image of 400 MB blocks of this many bytes.
+/// Block size in bytes that `mkfs.ext4` chooses for a 400 MB image.
 const SMALL_BLOCK: u64 = 1_024;
-/// What a filled disk has left, bytes.
+/// Free bytes left on a filled disk.
 const LEFT: u64 = 1_000_000;
-/// The supervisor of the rig starts a broker this long after its exit.
+/// Delay after which the rig's supervisor restarts a broker that has exited.
 const SUPERVISOR: Span = Span::from_secs(5);
 /// `initLimit` and `syncLimit` of every run.
 const LIMITS: (u32, u32) = (10, 5);
-/// `request.timeout.ms` and `delivery.timeout.ms` of the impatient producers.
+/// `request.timeout.ms` and `delivery.timeout.ms` of the short-timeout producers.
 const IMPATIENT: (u32, u32) = (10_000, 30_000);
 /// `buffer.memory` of all producers.
 const BUFFER: u64 = 67_108_864;
 
-/// An earlier cut, and the time after it: longer than followers may lag (30 s) and than leaders take to see it (15 s). Every leader then
-/// asks the controller for ISRs.
+/// Duration of an earlier network partition, and the time after it. The partition outlasts the maximum follower lag (30
+/// s) plus the leaders' check interval (15 s), so every leader requests ISR changes from the controller.
 const EARLIER_CUT: (Span, Span) = (Span::from_secs(46), Span::from_secs(60));
 
-/// The rig of `run` as a scenario in which the fault begins `at` after the warm-up, or later if the cluster had been through another
-/// fault before: the brokers' connections to the controller, which they make when they first ask it for an ISR, stand then, and what
-/// is sent on them in the fault arrives when TCP retransmits it. Runs of a cluster were mostly of one kind, and a cut of the line also
-/// leaves its mark on what the kernels know of round trips.
+/// Builds the scenario for `run`. The fault begins `at` after the warm-up, or later if the measured cluster had been
+/// through an earlier fault, which is then replayed first. That matters because brokers connect to the controller on
+/// their first ISR change, and data sent on an existing connection during the fault arrives when TCP retransmits it. A
+/// cluster's runs mostly used one type of fault, and a network partition also affects the kernels' round-trip
+/// estimates.
 ///
 /// # Errors
-/// What the run did cannot be expressed.
+/// The run cannot be expressed as a scenario.
 pub fn scenario(run: &KafkaRun, at: Span) -> Result<Scenario, String> {
     let duration = Span::from_us((run.duration_ms().max(0.0) * 1_000.0) as u64);
     let starts = run.starts();
@@ -63,7 +64,8 @@ pub fn scenario(run: &KafkaRun, at: Span) -> Result<Scenario, String> {
     let Events { faults, supervised, started } = events(run)?;
     let earlier = run.nth_in_cluster.is_some_and(|nth| nth > 1).then(|| {
         let same = faults.first().filter(|_| run.cuts_line() && sessions_outlive_cuts(run));
-        // Not `at`: brokers ping ZooKeeper in step with their last request, and the fault would always come at the same point of that.
+        // Not `at`: brokers ping ZooKeeper in step with their last request, so the fault would always hit the same
+        // point of that cycle.
         Planned::new(Span::ZERO, EARLIER_CUT.0, same.cloned().unwrap_or_else(cut_between_brokers))
     });
     let at = if earlier.is_some() { at + EARLIER_CUT.0 + EARLIER_CUT.1 } else { at };
@@ -110,12 +112,12 @@ pub fn scenario(run: &KafkaRun, at: Span) -> Result<Scenario, String> {
     })
 }
 
-/// How much longer than the mean of `start_up` a start took that took `ms`.
+/// Returns the amount by which a startup of `ms` exceeds the mean of `start_up`.
 fn beyond(ms: f64, start_up: (Span, Span)) -> Span {
     Span::from_ms(ms.max(0.0) as u64).saturating_sub((start_up.0 + start_up.1).scaled(1, 2))
 }
 
-/// How much longer than the fault a killed process stays down, so that it is back when it was in the measured run.
+/// Returns the extra downtime that makes a killed process come back when it did in the measured run.
 fn down_longer(fault: &Fault, starts: &Starts, start_up: (Span, Span)) -> Span {
     let took = match fault {
         Fault::Kill { process: ProcessSelector::Broker(id) } => starts.brokers.get(&(id.0 as u8)),
@@ -129,7 +131,7 @@ fn broker(id: u8) -> ProcessSelector {
     ProcessSelector::Broker(BrokerId(i32::from(id)))
 }
 
-/// Hosts in their order: brokers, ZooKeeper servers, a host for the clients of each site.
+/// Builds the topology, with hosts in this order: brokers, ZooKeeper servers, one client host per site.
 fn topology(run: &KafkaRun) -> Topology {
     let block = if run.words().any(|word| word == "ext4") { SMALL_BLOCK } else { RAM_DISK.block };
     let host = |name: String, site: Site| Host {
@@ -155,14 +157,14 @@ fn topology(run: &KafkaRun) -> Topology {
     }
 }
 
-/// The host of the clients of a site.
+/// Returns a site's client host.
 fn clients(run: &KafkaRun, site: Site) -> HostId {
     HostId((run.topology.brokers.len() + run.topology.zookeepers.len()) as u16 + site as u16)
 }
 
-/// The ZooKeeper servers, started so that the recorded one leads. Of servers without history the highest id wins that is there when a
-/// quorum is: the leader comes first, then those below it, then the rest. A leader whose id is too low for that trades it for the
-/// lowest one that can win.
+/// Returns the ZooKeeper servers, with start times that make the recorded leader win. Among servers without history,
+/// the highest id present when a quorum forms wins, so the leader starts first, then the lower ids, then the rest. A
+/// leader whose id is too low for that swaps it with the lowest id that can win.
 fn servers(run: &KafkaRun) -> Vec<ZooKeeperServer> {
     let sids = || run.topology.zookeepers.keys().copied();
     let wins = sids().nth(sids().count() / 2).map_or(run.zk_leader0, |lowest| lowest.max(run.zk_leader0));
@@ -218,8 +220,9 @@ fn cluster(run: &KafkaRun) -> Result<Cluster, String> {
     })
 }
 
-/// Whether brokers keep their sessions when the line is cut: neither site has a quorum, and ZooKeeper's leader notices that first.
-/// Otherwise other brokers may lead and be the controller after an earlier cut.
+/// Returns whether brokers keep their sessions during a partition between the sites: neither site has a quorum, and the
+/// ZooKeeper leader notices that first. Otherwise an earlier partition may have moved partition leaders and the
+/// controller.
 fn sessions_outlive_cuts(run: &KafkaRun) -> bool {
     let number =
         |name: &str, default: u64| settings(run).get(name).and_then(|value| value.parse().ok()).unwrap_or(default);
@@ -229,7 +232,7 @@ fn sessions_outlive_cuts(run: &KafkaRun) -> bool {
         && (u64::from(LIMITS.1) + 1) * number("tickTime", 2_000) < number("zookeeper.session.timeout.ms", 18_000)
 }
 
-/// The recorded settings, written as in a configuration file.
+/// Returns the recorded settings in configuration file syntax.
 fn settings(run: &KafkaRun) -> BTreeMap<&str, String> {
     let text = |value: &serde_json::Value| value.as_str().map_or_else(|| value.to_string(), ToOwned::to_owned);
     run.parameters.iter().map(|(name, value)| (name.as_str(), text(value))).collect()
@@ -272,7 +275,7 @@ fn workload(run: &KafkaRun) -> Result<Workload, String> {
     })
 }
 
-/// What happens in a run.
+/// The faults and restarts of a run.
 struct Events {
     faults: Vec<Fault>,
     /// Whether brokers that exit are started again.
@@ -285,19 +288,20 @@ fn sites() -> [Place; 2] {
     Site::ALL.map(|site| Place::Site(SiteId(site as u16)))
 }
 
-/// ZooKeeper is reached all the while.
+/// Returns a partition between the sites on the Kafka port only; ZooKeeper stays reachable.
 fn cut_between_brokers() -> Fault {
     let [london, frankfurt] = sites();
     let ports = Ports { src: vec![KAFKA_PORT], dst: vec![KAFKA_PORT] };
     Fault::cut(Route { ports, ..Route::between(london, frankfurt) })
 }
 
-/// The faults that the words of the case name; they are recorded nowhere else.
+/// Derives the faults from the case name, which is their only record.
 fn events(run: &KafkaRun) -> Result<Events, String> {
     let [london, frankfurt] = sites();
     let victim = || {
         let id = run.victim.ok_or_else(|| "the run has no `victim`".to_owned())?;
-        let host = run.topology.brokers.keys().position(|broker| *broker == id).ok_or("`victim` is no broker")?;
+        let host =
+            run.topology.brokers.keys().position(|broker| *broker == id).ok_or("`victim` is not one of the brokers")?;
         Ok::<_, String>((id, HostSelector::Host(HostId(host as u16))))
     };
     let events = |faults| Events { faults, supervised: true, started: None };
@@ -330,5 +334,5 @@ fn events(run: &KafkaRun) -> Result<Events, String> {
         };
         return Ok(events(vec![fault]));
     }
-    Err(format!("case `{}` names no fault that is known", run.case))
+    Err(format!("case `{}` does not name a known fault", run.case))
 }

@@ -1,4 +1,4 @@
-//! Runs the rig of a measured run of Kafka, and tells what the lab would have noted.
+//! Simulates the rig of a measured Kafka run and reports what the lab would have recorded.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -20,24 +20,26 @@ use crate::fidelity::simulate::{Record, arbitrary, ms, unexpected, watch};
 use crate::run::Run;
 use replay::verdict::losses::Losses;
 
-/// How long after the heal all must be well again: what the measured runs were given, after faults shorter than
-/// [`LONG_FAULT`] and after longer ones.
+/// Time allowed for recovery after the fault ends, as in the measured runs: for faults shorter than [`LONG_FAULT`], and
+/// for longer ones.
 const PATIENCE: (Span, Span) = (Span::from_secs(240), Span::from_secs(330));
 /// See [`PATIENCE`].
 const LONG_FAULT: Span = Span::from_secs(100);
-/// How long all must have been well for a run to end: shrinks that waited for ZooKeeper are written late.
+/// Time the cluster must stay healthy before a run ends, because ISR shrinks that waited for ZooKeeper are written
+/// late.
 const QUIET: Span = Span::from_secs(7);
-/// A fault begins at any point of the longest period of a broker at rest, that in which it looks for replicas that lag.
+/// A fault begins at a random point of an idle broker's longest cycle, its check for lagging replicas.
 const PERIOD: Span = Span::from_secs(15);
-/// Start-ups that are tried until the intended broker is the controller: each is with a chance of 1 to 4.
+/// Number of startup seeds tried until the intended broker becomes the controller; each has a 1 in 4 chance.
 const START_UPS: u64 = 100;
-/// Between them; seeds of a case are fewer.
+/// Distance between startup seeds, larger than the number of seeds of a case.
 const START_UP_STEP: u64 = 1_000_000;
 
-/// The rig of a measured run, and the seeds with which the recorded broker is the controller when the fault begins.
+/// Returns the scenario for a measured run, and seeds with which the recorded broker is the controller when the fault
+/// begins.
 ///
 /// # Errors
-/// The rig cannot be expressed, or no start-up makes that broker the controller.
+/// The rig cannot be expressed, or no startup seed makes that broker the controller.
 pub fn scenario(run: &KafkaRun, seed: u64) -> Result<(Scenario, Seeds), String> {
     let mut scenario = rig::scenario(run, arbitrary(PERIOD, seed))?;
     let (shared, deployment) = (Arc::new(scenario.clone()), scenario.deployment());
@@ -50,7 +52,7 @@ pub fn scenario(run: &KafkaRun, seed: u64) -> Result<(Scenario, Seeds), String> 
     Ok((scenario, Seeds { start_up, faults: seed }))
 }
 
-/// Who becomes the controller first.
+/// Returns the process that first becomes the controller.
 fn first_controller(scenario: &Arc<Scenario>, start_up: u64) -> Option<ProcessId> {
     let first = std::cell::Cell::new(None);
     Run::new(Arc::clone(scenario), start_up, &Schedule::default()).finish(
@@ -67,11 +69,11 @@ fn first_controller(scenario: &Arc<Scenario>, start_up: u64) -> Option<ProcessId
     first.get()
 }
 
-/// Runs the rig of a measured run, and tells what happened.
+/// Simulates the rig of a measured run and returns the summary of its events.
 ///
 /// # Errors
-/// The rig cannot be expressed, all was not well when the fault began, or a law was broken that no defect of the measured
-/// releases breaks.
+/// The rig cannot be expressed, the cluster was not healthy when the fault began, or an invariant was violated that no
+/// known bug of the measured versions explains.
 pub fn story(run: &KafkaRun, seed: u64) -> Result<Story, String> {
     let (scenario, seeds) = scenario(run, seed)?;
     let schedule = Schedule::draw(&scenario, seed);
@@ -80,7 +82,7 @@ pub fn story(run: &KafkaRun, seed: u64) -> Result<Story, String> {
     let mut recorder = Recorder::new(&scenario, &deployment, run);
     let finished = watch(Run::new(scenario, seeds, &schedule).beyond_violations(), &mut recorder);
     if recorder.controller_at_fault != deployment.broker(BrokerId(i32::from(run.controller0))) {
-        return Err("another broker than the intended one was the controller when the fault began".to_owned());
+        return Err("the intended broker was not the controller when the fault began".to_owned());
     }
     match unexpected(&finished, defects) {
         Some(what) => Err(what),
@@ -88,10 +90,10 @@ pub fn story(run: &KafkaRun, seed: u64) -> Result<Story, String> {
     }
 }
 
-/// Whether something holds, and since when.
+/// Tracks whether a condition holds, and since when.
 #[derive(Clone, Copy, Debug, Default)]
 struct Held {
-    /// The beginning of the run if it has always held since the fault began.
+    /// Start of the current period in which it holds, which may precede the fault.
     since: Option<Instant>,
 }
 
@@ -100,7 +102,7 @@ impl Held {
         self.since = if holds { self.since.or(Some(at)) } else { None };
     }
 
-    /// Since when, ms after the heal; 0 if since before.
+    /// Returns the ms after `heal` since which it has held, or 0 if it already held then.
     fn after(self, heal: Instant) -> Option<f64> {
         self.since.map(|since| if since > heal { ms(since - heal) } else { 0.0 })
     }
@@ -112,14 +114,14 @@ struct Recorder {
     patience: Instant,
     partitions: usize,
     brokers: usize,
-    /// What each ZooKeeper server does.
+    /// The role of each ZooKeeper server.
     servers: BTreeMap<ProcessId, Option<ZkRole>>,
-    /// Brokers whose ActiveControllerCount is 1, with its last change.
+    /// Brokers whose ActiveControllerCount is 1. `counted` is the time up to which the sum is accounted for.
     controllers: BTreeSet<ProcessId>,
     counted: Instant,
     controller_at_fault: Option<ProcessId>,
     store: Store,
-    /// What each broker tells its clients.
+    /// The partition states that each broker serves to clients.
     served: BTreeMap<ProcessId, BTreeMap<TopicPartition, ServedState>>,
     producers: BTreeMap<ProcessId, (Site, bool, Produced)>,
     consumers: BTreeMap<ProcessId, (Site, Consumed)>,
@@ -178,7 +180,7 @@ impl Recorder {
         }
     }
 
-    /// Adds the time until now to what the sum of ActiveControllerCount was.
+    /// Adds the elapsed time to the total for the current sum of ActiveControllerCount.
     fn count_controllers(&mut self, now: Instant) {
         if now > self.counted {
             let past = ms(now - self.counted);
@@ -213,7 +215,7 @@ impl Recorder {
         }
     }
 
-    /// Partitions of which a broker that runs tells an old leader or ISR.
+    /// Counts the partitions for which a running broker serves a stale leader or ISR.
     fn stale(&self) -> u64 {
         let is_old = |state: &&ServedState| {
             self.store.state(state.partition).is_some_and(|(leader, isr)| {
@@ -265,9 +267,9 @@ impl Record for Recorder {
         self.losses.observe(seen);
         let (at, process) = (seen.at, seen.process);
         match &seen.what {
-            // An earlier fault may have come before.
+            // Ignore the replayed earlier fault, if any.
             Observation::FaultBegin { .. } if at >= self.fault => {
-                // Several faults begin together where everything is killed.
+                // Several faults begin together when all processes are killed.
                 self.controller_at_fault = self.controller_at_fault.or_else(|| self.controllers.first().copied());
                 self.store.begin();
             }

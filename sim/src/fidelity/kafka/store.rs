@@ -1,5 +1,5 @@
-//! What ZooKeeper holds of Kafka while a simulated run goes on: the ISRs, the registrations, the controller, and what became of
-//! them since the fault began. The lab reads the same out of the transaction logs.
+//! Tracks Kafka's state in ZooKeeper during a simulated run: the ISRs, the registrations, the controller, and their
+//! changes since the fault began. The lab reads the same from the transaction logs.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -10,39 +10,39 @@ use models::zk::protocol::{Txn, TxnBody};
 
 use super::story::Znodes;
 
-/// See the module.
+/// Kafka's state in ZooKeeper, reconstructed from applied transactions.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Store {
-    /// The last transaction that has been seen; every server applies each.
+    /// The last transaction seen; every server reports each one.
     last: Zxid,
     states: BTreeMap<TopicPartition, (Option<BrokerId>, Arc<[BrokerId]>)>,
     registered: BTreeSet<BrokerId>,
-    /// What happened since [`Store::begin`].
+    /// The changes since [`Store::begin`].
     pub(super) since: Znodes,
 }
 
 impl Store {
-    /// The fault begins: what came before does not count.
+    /// Resets the change counters when the fault begins.
     pub(super) fn begin(&mut self) {
         self.since = Znodes::default();
     }
 
-    /// Whether all brokers are registered.
+    /// Returns whether all brokers are registered.
     pub(super) fn has_registered(&self, brokers: usize) -> bool {
         self.registered.len() == brokers
     }
 
-    /// Whether there are `partitions`, and the ISR of each holds all brokers.
+    /// Returns whether there are `partitions` partitions and each ISR contains all brokers.
     pub(super) fn is_full(&self, partitions: usize, brokers: usize) -> bool {
         self.states.len() == partitions && self.states.values().all(|(_, isr)| isr.len() == brokers)
     }
 
-    /// Leader and ISR of a partition.
+    /// Returns a partition's leader and ISR.
     pub(super) fn state(&self, partition: TopicPartition) -> Option<(Option<BrokerId>, &[BrokerId])> {
         self.states.get(&partition).map(|(leader, isr)| (*leader, &**isr))
     }
 
-    /// A server has applied a transaction.
+    /// Applies a transaction reported by a server, unless it was already seen.
     pub(super) fn apply(&mut self, txn: &Txn) {
         if txn.zxid > self.last {
             self.last = txn.zxid;
@@ -73,7 +73,7 @@ impl Store {
         }
     }
 
-    /// Whether that was the registration of a broker.
+    /// Handles a deleted znode and returns whether it was a broker's registration.
     fn deleted(&mut self, path: &str) -> bool {
         znode::parse_broker_path(path).is_some_and(|broker| self.registered.remove(&broker))
     }

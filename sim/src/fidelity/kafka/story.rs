@@ -1,35 +1,36 @@
-//! What the lab notes of a run of Kafka, measured or simulated. Times are ms, after the beginning of the fault unless a name says
-//! otherwise.
+//! The data that the lab records of a Kafka run, measured or simulated. Times are in ms after the start of the fault
+//! unless a name says otherwise.
 
 use std::collections::BTreeMap;
 
 use serde::Deserialize;
 
-/// See the module.
+/// The summary of a measured or simulated Kafka run.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Story {
-    /// Whether all was well again within the time allowed.
+    /// Whether the cluster recovered within the time allowed.
     pub recovered: bool,
-    /// Whether every broker was started anew: times after the fault are not judged then. Eight JVMs that start together keep the
-    /// lab's two cores busy: a broker took 8 s in the median to load its 30 small logs, and 2 s where it started alone.
+    /// Whether every broker was restarted, in which case times after the fault are not compared. Eight JVMs starting
+    /// together saturate the lab's two cores: a broker took a median of 8 s to load its 30 small logs, against 2 s when
+    /// it started alone.
     pub all_started_anew: bool,
-    /// What its times are exact to, ms: of a hundred records that were written before the fault all but one were acknowledged within it.
+    /// The accuracy of its times in ms: the 99th percentile of the acknowledgement latency before the fault.
     pub resolution: f64,
-    /// When ZooKeeper first had no quorum that serves.
+    /// Time at which ZooKeeper first had no serving quorum.
     pub quorum_lost: Option<f64>,
-    /// When what was whole again.
+    /// The recovery time of each component.
     pub after_heal: AfterHeal,
-    /// How long the sum of ActiveControllerCount was 0.
+    /// Time for which the sum of ActiveControllerCount was 0.
     pub no_controller: f64,
-    /// How long it was 2 or more.
+    /// Time for which it was 2 or more.
     pub two_controllers: f64,
-    /// What ZooKeeper's transactions say.
+    /// Changes counted from ZooKeeper's transactions.
     pub znodes: Znodes,
-    /// What the clients of each site met.
+    /// The outages and errors of each site's clients.
     pub clients: BTreeMap<Site, Clients>,
-    /// Acknowledged records that could not be read in the end; unknown where reading failed.
+    /// Acknowledged records missing from the final read; `None` if that read failed.
     pub missing: Option<u64>,
-    /// Partitions of which a broker told its clients an old state in the end, all brokers together; unknown where none was asked.
+    /// Partitions with stale metadata at the end, summed over all brokers; `None` if no broker was asked.
     pub stale: Option<u64>,
 }
 
@@ -45,12 +46,13 @@ pub enum Site {
     Frankfurt,
 }
 
-/// When what was whole for good, ms after the heal: 0 if it always was, `None` if it never came to be.
+/// Time after the end of the fault from which each condition held permanently, in ms: 0 if it always held, `None` if it
+/// never did.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Deserialize)]
 pub struct AfterHeal {
     /// A quorum of ZooKeeper servers serves under a leader.
     pub zookeeper_quorum: Option<f64>,
-    /// All of them do.
+    /// All ZooKeeper servers serve.
     pub zookeeper_all: Option<f64>,
     /// All brokers are registered.
     pub brokers_registered: Option<f64>,
@@ -62,7 +64,7 @@ pub struct AfterHeal {
     pub all_partitions_written: Option<f64>,
 }
 
-/// What ZooKeeper's transactions say of the time since the fault began.
+/// Changes since the fault began, counted from ZooKeeper's transactions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Znodes {
     /// Controllers elected.
@@ -73,41 +75,41 @@ pub struct Znodes {
     pub registrations: u64,
     /// Partitions given another leader, or none.
     pub leader_changes: u64,
-    /// Writes that took a replica out of an ISR.
+    /// Writes that removed a replica from an ISR.
     pub isr_shrinks: u64,
-    /// Writes that took one in.
+    /// Writes that added a replica to an ISR.
     pub isr_expansions: u64,
 }
 
-/// What the clients of a site met.
+/// The outages and errors of one site's clients.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 pub struct Clients {
-    /// The longest time without a record for the consumer that ended after the fault began; 0 if none was longer than 1 s.
+    /// The consumer's longest gap between records that ended after the fault began; 0 if none was longer than 1 s.
     pub consumer_outage_ms: f64,
     /// The producer with default timeouts.
     pub patient: Producer,
-    /// The one that gives a request 10 s and a record 30 s.
+    /// The producer with a 10 s request timeout and a 30 s delivery timeout.
     pub impatient: Producer,
 }
 
-/// What a producer met.
+/// The outages and errors of a producer.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 pub struct Producer {
     /// The longest time between two acknowledgements.
     pub outage_ms: f64,
-    /// The same of one partition, the worst.
+    /// The longest such gap of any single partition.
     pub longest_outage_of_a_partition_ms: f64,
     /// Records that failed.
     pub failed: u64,
-    /// When the first did, and why.
+    /// Time and error of the first failure.
     pub first_error: Option<(f64, String)>,
 }
 
 impl Site {
-    /// Both.
+    /// Both sites.
     pub const ALL: [Self; 2] = [Self::London, Self::Frankfurt];
 
-    /// Its name.
+    /// Returns the site's name.
     pub fn name(self) -> &'static str {
         match self {
             Self::London => "London",
@@ -117,7 +119,7 @@ impl Site {
 }
 
 impl AfterHeal {
-    /// When all of it was whole; `None` if something never was.
+    /// Returns the time at which everything had recovered, or `None` if something never did.
     pub fn everything(&self) -> Option<f64> {
         let all = [
             self.zookeeper_quorum,

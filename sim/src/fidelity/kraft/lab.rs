@@ -1,4 +1,4 @@
-//! A measured run, as the rig wrote it.
+//! A run measured on a real KRaft cluster, in the format that the test rig wrote.
 
 use std::collections::BTreeMap;
 
@@ -16,43 +16,43 @@ pub const SCHEMA: &str = "kraft/1";
 pub struct KraftRun {
     /// `kraft-RELEASE/FAULT`: runs of the same name are compared together.
     pub case: String,
-    /// The runs of a session were measured one after the other, on one cluster.
+    /// The lab session. Its runs were measured consecutively on one cluster.
     pub session: String,
-    /// When the fault began, ms since 1970.
+    /// Start of the fault, in ms since the Unix epoch.
     #[serde(default)]
     pub fault_epoch_ms: f64,
-    /// The releases.
+    /// The software versions.
     pub versions: Versions,
-    /// The load and the line.
+    /// The load and the link latency.
     pub params: Params,
-    /// Who led the quorum when the fault began, by `node.id`.
+    /// The `node.id` of the quorum leader when the fault began.
     pub leader_before: i32,
     /// The nodes that the fault hit.
     pub cut_off: Vec<i32>,
-    /// When the fault ended, ms after it began.
+    /// End of the fault, in ms after it began.
     pub t_heal: f64,
     metrics: Recorded,
     events: Vec<Noted>,
-    /// Brokers that have lost their partitions to others by earlier faults, fault by fault.
+    /// For each earlier fault, the brokers that lost their leaderships in it.
     #[serde(skip)]
     pub displaced: Vec<Vec<i32>>,
 }
 
-/// The releases of a run.
+/// The software versions of a run.
 #[derive(Clone, Debug, Deserialize)]
 pub struct Versions {
-    /// Kafka's.
+    /// The Kafka version.
     pub kafka: String,
 }
 
-/// What the rig was.
+/// The parameters of the rig.
 #[derive(Clone, Debug, Deserialize)]
 pub struct Params {
-    /// Records a second that each of the two clients writes to a topic.
+    /// Records per second that each of the two clients writes to a topic.
     pub rate_per_topic_and_client: u32,
     /// Partitions of the topic.
     pub partitions: u16,
-    /// One way between the sites, ms.
+    /// One-way latency between the sites, in ms.
     pub delay_ms_one_way: f64,
 }
 
@@ -83,16 +83,18 @@ struct Noted {
     epoch: i32,
 }
 
-/// The client whose writes are compared: beside the brokers that are not cut off, and to the topic whose minimum they can meet.
+/// The client whose writes are compared: the one next to the brokers that are not cut off, writing to the topic whose
+/// minimum ISR they can meet.
 const SURVIVING: &str = "surviving side/t";
-/// What times are exact to at best, ms: the machine was overloaded.
+/// The best accuracy of measured times, in ms; the machine was overloaded.
 const EXACT_TO: f64 = 100.0;
-/// The next fault of a session begins sooner after the end of the last one, ms. Where it does not, one of another case lay between.
+/// Maximum time between the end of a fault and the next one in a session, in ms. A longer gap means that a fault of
+/// another case came in between.
 const LONGEST_PAUSE: f64 = 150_000.0;
 
 impl KraftRun {
-    /// The same run, with what the earlier ones of its session have left: a broker that was cut off has lost its partitions, and gets them
-    /// back only when the controller looks for imbalance.
+    /// Adds the effects of the session's earlier runs: a broker that was cut off has lost its leaderships, and regains
+    /// them only at the controller's next imbalance check.
     #[must_use]
     pub fn after(self, runs: &[Self]) -> Self {
         let is_earlier = |run: &&Self| run.session == self.session && run.fault_epoch_ms < self.fault_epoch_ms;
@@ -101,7 +103,7 @@ impl KraftRun {
         let mut displaced: Vec<Vec<i32>> = earlier.iter().map(|run| run.brokers()).collect();
         let pause = earlier.last().map(|last| self.fault_epoch_ms - last.fault_epoch_ms - last.t_heal);
         if pause.is_some_and(|pause| pause > LONGEST_PAUSE) {
-            // The others were those of the active controller's site, which another one has followed since.
+            // The fault in between hit the site of the then active controller, which has since been replaced.
             displaced.push(BROKERS.filter(|node| site(*node) != site(self.leader_before)).collect());
         }
         displaced.retain(|brokers| !brokers.is_empty());
@@ -109,22 +111,22 @@ impl KraftRun {
         Self { displaced, ..self }
     }
 
-    /// The brokers that the fault hit.
+    /// Returns the brokers that the fault hit.
     pub fn brokers(&self) -> Vec<i32> {
         self.cut_off.iter().copied().filter(|node| BROKERS.contains(node)).collect()
     }
 
-    /// Whether the fault is the end of a process.
+    /// Returns whether the fault kills a process.
     pub fn is_killed(&self) -> bool {
         self.case.rsplit('/').next().unwrap_or_default().starts_with("kill")
     }
 
-    /// Whether there was a client whose writes are compared.
+    /// Returns whether the run had a client whose writes are compared.
     pub fn has_survivor(&self) -> bool {
         self.metrics.clients.contains_key(SURVIVING)
     }
 
-    /// What happened.
+    /// Returns the summary of the run's events.
     pub fn story(&self) -> Story {
         let broker = |what: &Value| what.as_i64().and_then(|id| i32::try_from(id).ok());
         let event = |noted: &Noted| {
@@ -151,8 +153,8 @@ impl KraftRun {
         }
     }
 
-    /// What was measured. A new leader is heard of after one way of the line; whatever more it took was the machine, which had most to do
-    /// just then.
+    /// Returns the measured metrics. Followers should learn of a new leader after one link latency; any extra delay
+    /// came from the machine, which was busiest just then, and sets the resolution.
     pub fn measures(&self) -> Measures {
         let noted =
             |role: &'static str| self.events.iter().filter(move |noted| noted.kind == "raft" && noted.what == role);
@@ -163,10 +165,10 @@ impl KraftRun {
     }
 }
 
-/// Two at each of the first two sites.
+/// The broker ids, two at each of the first two sites.
 const BROKERS: std::ops::RangeInclusive<i32> = 1..=4;
 
-/// Where a broker or a controller stood.
+/// Returns the site of a broker or controller.
 pub fn site(node: i32) -> u16 {
     match node {
         1 | 2 | 101 => 0,

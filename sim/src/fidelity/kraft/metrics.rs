@@ -1,55 +1,55 @@
-//! The measures that are taken of a run in KRaft mode.
+//! The metrics computed from a KRaft run.
 
 use std::collections::BTreeMap;
 
 use crate::fidelity::metrics::{self, Branch, Measures};
 
-/// What is measured. What did not happen is missing. A time counts from what it follows upon, so that the lateness of one step is not
-/// counted with every later one.
+/// A metric of a KRaft run; it is absent if the event did not happen. Each time counts from the preceding event, so
+/// that one late step does not affect all later ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Metric {
-    /// The leader of the quorum gives up its role, ms after the fault.
+    /// The quorum leader steps down, ms after the fault.
     StepDown,
-    /// Another one leads, ms after the fault.
+    /// Another node becomes leader, ms after the fault.
     NewLeader,
     /// Another controller is active, ms after the quorum has elected it.
     NewController,
-    /// How much the epoch has grown in the end.
+    /// Total increase of the epoch.
     Epochs,
     /// The first broker that is cut off is fenced, ms after the fault, or after another controller is active.
     FirstFenced,
-    /// The last one is.
+    /// The last such broker is fenced, counted the same way.
     LastFenced,
-    /// The last one is admitted again, ms after the heal, or after the leader that it knows has given up.
+    /// The last such broker is unfenced, ms after the heal, or after the leader that it knows has stepped down.
     LastAdmitted,
-    /// The producer beside the surviving brokers gets its first answer, ms after the last broker is fenced.
+    /// The producer next to the surviving brokers gets its first acknowledgement, ms after the last broker is fenced.
     FirstAnswer,
-    /// How long a partition got no answer, the median, ms.
+    /// The median over partitions of the time without an acknowledgement, ms.
     Gap,
 }
 
-/// What happened, whoever saw it.
+/// The events of a measured or simulated KRaft run.
 #[derive(Clone, Debug, Default)]
 pub struct Story {
-    /// Who led the quorum when the fault began.
+    /// The quorum leader when the fault began.
     pub leader: i32,
-    /// In which epoch.
+    /// That leader's epoch.
     pub epoch: i32,
-    /// Whether the fault ended its process.
+    /// Whether the fault killed the leader's process.
     pub is_killed: bool,
     /// The brokers that were cut off.
     pub cut_off: Vec<i32>,
-    /// When the fault ended, ms after it began.
+    /// End of the fault, in ms after it began.
     pub heal: f64,
-    /// What happened to whom, ms after the fault, in order.
+    /// The events in order, with their times in ms after the fault.
     pub events: Vec<(f64, Event)>,
-    /// How long the producer beside the surviving brokers got no answer at all, ms.
+    /// Longest time without any acknowledgement for the producer next to the surviving brokers, ms.
     pub silence: Option<f64>,
     /// See [`Metric::Gap`].
     pub gap: Option<f64>,
 }
 
-/// Something that the nodes log.
+/// An event in the nodes' logs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Event {
     /// A voter takes a role in an epoch.
@@ -65,12 +65,12 @@ pub enum Event {
     Active(i32),
     /// A broker is fenced.
     Fenced(i32),
-    /// It is admitted again.
+    /// A broker is unfenced.
     Admitted(i32),
 }
 
 impl Metric {
-    /// Its words.
+    /// Returns the metric's name in reports.
     pub fn name(self) -> &'static str {
         match self {
             Self::StepDown => "leader of the quorum gives up (ms after fault)",
@@ -85,25 +85,25 @@ impl Metric {
         }
     }
 
-    /// Whether it counts things; the others are times.
+    /// Returns whether it is a count rather than a time.
     pub fn is_count(self) -> bool {
         self == Self::Epochs
     }
 
-    /// Whether the lab's load made it late, so that the least value counts and not the median: what comes after work that two busy cores
-    /// had to do for a dozen JVMs.
+    /// Returns whether load on the lab machine delayed it, so that the minimum is used instead of the median. This
+    /// applies to events that follow work done by a dozen JVMs on two busy cores.
     pub fn may_be_late(self) -> bool {
         !matches!(self, Self::StepDown | Self::NewLeader | Self::Epochs | Self::Gap)
     }
 
-    /// Whether the load made it early, so that the largest value counts. A request to a broker that is cut off ends 30 s after it was sent,
-    /// and in the lab it had been under way for up to 8 s when the cut began.
+    /// Returns whether the load made it early, so that the maximum is used. A request to a broker that is cut off times
+    /// out 30 s after it was sent, and in the lab it had been in flight for up to 8 s when the partition began.
     pub fn may_be_early(self) -> bool {
         self == Self::Gap
     }
 }
 
-/// Takes the measures of a story.
+/// Computes the metrics of a run.
 pub fn measure(story: &Story) -> Measures {
     let first =
         |wanted: &dyn Fn(&Event) -> bool| story.events.iter().find(|(_, event)| wanted(event)).map(|(at, _)| *at);

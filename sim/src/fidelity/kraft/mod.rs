@@ -1,5 +1,5 @@
-//! Agreement with real clusters in KRaft mode: controllers on three sites and brokers on two of them, measured and simulated. [`lab`] reads
-//! a run, [`rig`] builds its scenario, [`simulate`] runs it; of both [`metrics`] takes the same measures.
+//! Validation against real KRaft clusters with controllers at three sites and brokers at two of them. [`lab`] reads a
+//! measured run, [`rig`] builds its scenario, [`simulate`] runs it, and [`metrics`] computes the same metrics for both.
 
 pub mod lab;
 pub mod metrics;
@@ -8,6 +8,5 @@ pub mod simulate;
 #[cfg(test)]
 mod tests;
 
-/// What was measured of Apache Kafka 4.1.1, and of 3.6.2 beside it, in KRaft mode, condensed to what the metrics need; the format is that of
-/// the raw measurements.
+/// Measurements of Apache Kafka 4.1.1 and 3.6.2 in KRaft mode, in the raw format but reduced to what the metrics need.
 pub const KRAFT_4_1_1: &str = include_str!("../../../data/kraft-4.1.1.jsonl");

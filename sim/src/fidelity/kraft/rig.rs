@@ -1,4 +1,4 @@
-//! The rig of a measured run in KRaft mode as a scenario.
+//! Builds a scenario from the test rig of a measured KRaft run.
 
 use models::id::BrokerId;
 use models::kafka::kraft::rules::KraftRelease;
@@ -14,21 +14,21 @@ use scenarios::topology::SiteId;
 use super::lab::{KraftRun, site};
 use crate::fidelity::rig::RAM_DISK;
 
-/// What all runs share.
+/// The scenario template shared by all runs.
 const RIG: &str = include_str!("rig.yaml");
-/// How long runs are watched after the end of a fault.
+/// Time for which runs are observed after the end of a fault.
 pub const WATCHED: Span = Span::from_secs(45);
-/// How long a leader is away that is to give the quorum to another one, and how long it takes until nobody notices any more.
+/// Downtime of a quorum leader that is killed to move the leadership, and the time until the cluster has settled.
 pub const MOVE: (Span, Span) = (Span::from_secs(5), Span::from_secs(30));
 
-/// How long brokers are away that are to lose their partitions, and how long it takes until they are in sync again.
+/// Downtime of brokers that are stopped to move their leaderships, and the time until they are in sync again.
 const DISPLACE: (Span, Span) = (Span::from_secs(5), Span::from_secs(20));
 
-/// The rig of `run`. A fault begins where the leader of the quorum is known: `leader`, and the time after the start-up. Before that the leader
-/// is moved away so many times.
+/// Builds the scenario for `run`, which first moves the quorum leadership `moves` times. The fault is added only once
+/// the resulting leader is known: `leader` gives its id and the fault's delay after that preparation.
 ///
 /// # Errors
-/// What the run did cannot be expressed.
+/// The run cannot be expressed as a scenario.
 pub fn scenario(run: &KraftRun, moves: u32, leader: Option<(BrokerId, Span)>) -> Result<Scenario, String> {
     let release =
         KraftRelease::parse(&run.versions.kafka).map_err(|known| format!("`versions`: expected {known}"))?.to_string();
@@ -45,7 +45,7 @@ pub fn scenario(run: &KraftRun, moves: u32, leader: Option<(BrokerId, Span)>) ->
     let mut ready = MOVE.1 * u64::from(moves);
     scenario.phases.faults = ready + MOVE.1;
     if let Some((leader, after)) = leader {
-        // The lab's sites with brokers are exchanged where another one of them leads.
+        // Swap the two broker sites if the leader is at the other one than in the lab.
         let is_mirrored = site(run.leader_before) != 2 && site(run.leader_before) != site(leader.0);
         let here = |broker: i32| BrokerId(if is_mirrored { (broker + 1) % 4 + 1 } else { broker });
         for displaced in &run.displaced {
@@ -63,7 +63,7 @@ pub fn scenario(run: &KraftRun, moves: u32, leader: Option<(BrokerId, Span)>) ->
     Ok(scenario)
 }
 
-/// What hit the nodes of the lab, `here` the brokers in their place.
+/// Returns the run's fault. `here` maps the lab's brokers to the scenario's.
 fn fault(run: &KraftRun, here: impl Fn(i32) -> BrokerId) -> Result<Fault, String> {
     let cut = |place| Fault::cut(Route { from: vec![place], both_ways: true, ..Route::default() });
     match run.brokers()[..] {

@@ -1,4 +1,4 @@
-//! Runs the rig of a measured run in KRaft mode, and tells what happened.
+//! Simulates the rig of a measured KRaft run and records its events.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -21,15 +21,16 @@ use crate::run::Run;
 
 /// A fault begins at any point between two heartbeats of a broker.
 const HEARTBEAT: Span = Span::from_secs(2);
-/// How often a leader is moved at most.
+/// Maximum number of times the leadership is moved.
 const MOST_MOVES: u32 = 8;
 /// The site that has a controller and no brokers.
 const WITNESS: u16 = 2;
 
-/// The rig of a measured run. As in the lab, a leader beside no brokers is moved away before the WAN is cut.
+/// Returns the scenario for a measured run. As in the lab, a leader at the site without brokers is moved before the WAN
+/// is partitioned.
 ///
 /// # Errors
-/// The rig cannot be expressed, or nobody leads the quorum.
+/// The rig cannot be expressed, or the quorum has no leader.
 pub fn scenario(run: &KraftRun, seed: u64) -> Result<Scenario, String> {
     for moves in 0..MOST_MOVES {
         let leader = leader(rig::scenario(run, moves, None)?, moves, seed)?;
@@ -37,10 +38,10 @@ pub fn scenario(run: &KraftRun, seed: u64) -> Result<Scenario, String> {
             return rig::scenario(run, moves, Some((leader, arbitrary(HEARTBEAT, seed))));
         }
     }
-    Err("the quorum is led beside no brokers, however often its leader goes".to_owned())
+    Err("the quorum leader stays at the site without brokers, however often it is restarted".to_owned())
 }
 
-/// Who leads after so many moves. It is the same whatever comes later.
+/// Returns the leader after `moves` moves, which does not depend on later faults.
 fn leader(scenario: Scenario, moves: u32, seed: u64) -> Result<BrokerId, String> {
     let ready = Instant::ZERO + scenario.phases.warm_up + MOVE.1 * u64::from(moves);
     let controllers: BTreeMap<ProcessId, BrokerId> =
@@ -55,13 +56,13 @@ fn leader(scenario: Scenario, moves: u32, seed: u64) -> Result<BrokerId, String>
         },
         &mut |checkpoint| if checkpoint.at > ready { ControlFlow::Break(()) } else { ControlFlow::Continue(()) },
     );
-    leader.ok_or_else(|| "nobody leads the quorum".to_owned())
+    leader.ok_or_else(|| "the quorum has no leader".to_owned())
 }
 
-/// Runs the rig of a measured run, and takes its measures.
+/// Simulates the rig of a measured run and computes its metrics.
 ///
 /// # Errors
-/// The rig cannot be expressed, or a law was broken that no defect of the measured release breaks.
+/// The rig cannot be expressed, or an invariant was violated that no known bug of the measured version explains.
 pub fn measures(run: &KraftRun, seed: u64) -> Result<Measures, String> {
     let scenario = scenario(run, seed)?;
     let schedule = Schedule::draw(&scenario, seed);
@@ -78,13 +79,13 @@ struct Recorder {
     fault: Instant,
     heal: Instant,
     controllers: BTreeMap<ProcessId, BrokerId>,
-    /// The producer beside the brokers that are not cut off.
+    /// The producer next to the brokers that are not cut off.
     client: Option<ProcessId>,
-    /// When it last heard anything, and of each partition.
+    /// Time of its last acknowledgement. `answered` has the same for each partition.
     heard: Option<Instant>,
     answered: BTreeMap<TopicPartition, Instant>,
     gaps: BTreeMap<TopicPartition, f64>,
-    /// Metadata up to here have been read: every controller tells of them.
+    /// Offset up to which metadata records were processed; every controller reports each of them.
     read: u64,
     story: Story,
 }
@@ -140,7 +141,7 @@ impl Recorder {
         }
     }
 
-    /// Time without an answer, if any of it lies within the fault.
+    /// Returns the time without an acknowledgement, if it overlaps the fault.
     fn gap(&self, since: Option<Instant>, at: Instant) -> Option<f64> {
         since.filter(|since| at > self.fault && *since < self.heal).map(|since| ms(at - since))
     }

@@ -34,7 +34,8 @@ fn every_measured_case_is_repeated_by_its_rig() {
             }
             "kraft-4.1.1/cut-follower-site-30s" | "kraft-4.1.1/isolate-one-broker-30s" => {
                 assert_eq!(told.branch, Branch::NoElection, "pre-vote keeps the leader");
-                // A session of 9 s, whose last heartbeat is up to 2 s older than the cut, looked at up to 1.1 s after its end.
+                // A 9 s session whose last heartbeat is up to 2 s before the partition, checked up to 1.1 s after it
+                // expires.
                 within(Metric::LastFenced, 7_000.0, 10_200.0);
             }
             "kraft-3.6.2/cut-active-controller-site-30s" => within(Metric::StepDown, 30_000.0, 40_000.0),
@@ -54,6 +55,6 @@ fn a_fault_begins_where_the_one_before_has_left_the_leaders() {
     };
     assert_eq!(of("kraft-3.6.2/cut-follower-site-30s", "k362-run4"), Vec::<Vec<i32>>::new(), "the first one");
     assert_eq!(of("kraft-3.6.2/cut-active-controller-site-30s", "k362-run4"), [[1, 2]]);
-    // Two faults of other cases lie between; the quorum is led from the first site.
+    // Two faults of other cases came in between; the quorum leader is at the first site.
     assert_eq!(of("kraft-4.1.1/cut-follower-site-30s", "k411-run1"), [[1, 2], [3, 4]]);
 }

@@ -1,4 +1,4 @@
-//! A measured run, as the rig wrote it.
+//! A run measured on real MirrorMaker 2, in the format that the test rig wrote.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::metrics::{Metric, NAMES};
 use crate::fidelity::metrics::{self, Branch, Measures};
 
-/// How long the source itself took to acknowledge a record, the median, ms: its times are exact to that.
+/// Key of the source's median acknowledgement latency in ms, which limits the accuracy of a run's times.
 const SOURCE_LATENCY: &str = "source_ack_ms_p50";
 /// The `schema` of such runs.
 pub const SCHEMA: &str = "mm2/1";
@@ -18,58 +18,58 @@ pub const SCHEMA: &str = "mm2/1";
 pub struct MirrorRun {
     /// `mm2/[PLACE/]FAULT`: runs of the same name are compared together.
     pub case: String,
-    /// The releases.
+    /// The software versions.
     pub versions: Versions,
-    /// The load, the line and the place of the mirror.
+    /// The load, the link latency and MirrorMaker's location.
     pub params: Params,
-    /// How long the mirror had copied when the fault began, ms.
+    /// Time for which the flow had been replicating when the fault began, ms.
     #[serde(default)]
     pub since_replicating_ms: f64,
-    /// When the fault ended, ms after it began; a site that is lost is not back.
+    /// End of the fault, in ms after it began; `None` if a site was lost permanently.
     #[serde(default)]
     pub t_heal: Option<f64>,
     metrics: BTreeMap<String, Value>,
-    /// The cluster's session: several runs followed one another.
+    /// The lab session. Its runs were measured consecutively on the same clusters.
     #[serde(default)]
     pub session: String,
-    /// The faults before this one, with how long the mirror had copied then, and their lengths, ms.
+    /// The earlier faults, each with the replication time at its start and its duration, in ms.
     #[serde(skip)]
     pub earlier: Vec<(String, f64, f64)>,
 }
 
-/// The releases of a run.
+/// The software versions of a run.
 #[derive(Clone, Debug, Deserialize)]
 pub struct Versions {
-    /// Kafka's, MirrorMaker's too.
+    /// The version of Kafka and MirrorMaker.
     pub kafka: String,
 }
 
-/// What the rig was.
+/// The parameters of the rig.
 #[derive(Clone, Debug, Deserialize)]
 pub struct Params {
-    /// Records a second.
+    /// Records per second.
     pub rate: f64,
-    /// Bytes of each.
+    /// Record size in bytes.
     pub size: u32,
     /// Partitions of the topic.
     pub partitions: u16,
-    /// One way between the sites, ms.
+    /// One-way latency between the sites, in ms.
     pub delay_ms_one_way: f64,
     /// `target site` or `source site`, with remarks.
     pub mm2_at: String,
-    /// `OPTION=VALUE`; what is no option is a remark.
+    /// Non-default settings as `OPTION=VALUE`; other entries are remarks.
     #[serde(default)]
     pub mm2_not_default: Vec<String>,
 }
 
 impl MirrorRun {
-    /// The fault: the last word of the case.
+    /// Returns the fault's name, the last part of the case name.
     pub fn fault(&self) -> &str {
         self.case.rsplit('/').next().unwrap_or_default()
     }
 
-    /// What came before it in its session, if these are the runs of a file. A new process remembers nothing of that, and counts its
-    /// time anew.
+    /// Adds the earlier faults of its session, taken from `all` runs of the file. A restarted process has no state from
+    /// them and counts its time from zero.
     pub fn after(mut self, all: &[Self]) -> Self {
         let before = |other: &&Self| {
             let is_same = !self.session.is_empty() && other.session == self.session;
@@ -80,32 +80,32 @@ impl MirrorRun {
         self
     }
 
-    /// Why the run says nothing of any release, or is of something else, if so.
+    /// Returns the reason the run cannot be compared, if there is one.
     pub fn unfit(&self) -> Option<&'static str> {
         match self.fault() {
-            fault if fault.ends_with("with-backlog") => Some("the mirror had not caught up when the fault began"),
-            "translation" => Some("it tells of a whole session, not of a fault"),
-            "started-while-source-is-gone" => Some("what a JVM does that starts without its source is not compared"),
-            fault if fault.starts_with("source-quiet") => Some("positions behind the last record are not compared"),
+            fault if fault.ends_with("with-backlog") => Some("MirrorMaker had not caught up when the fault began"),
+            "translation" => Some("it covers a whole session, not a single fault"),
+            "started-while-source-is-gone" => Some("a JVM starting without its source cluster is not compared"),
+            fault if fault.starts_with("source-quiet") => Some("offsets past the last record are not compared"),
             _ => None,
         }
     }
 
-    /// Whether a metric was asked for, whatever came of it.
+    /// Returns whether the run recorded a metric, with or without a value.
     pub fn tells(&self, metric: Metric) -> bool {
-        // How long a JVM takes to start on a busy machine is no matter of Kafka.
+        // JVM startup time on a loaded machine says nothing about Kafka.
         let judged = !self.fault().starts_with("kill") || metric == self.duplicates();
         let metric = if metric == self.duplicates() { Metric::Duplicates } else { metric };
         judged && NAMES.iter().any(|(name, of, _)| *of == metric && self.metrics.contains_key(*name))
     }
 
-    /// What it means that records were copied twice.
+    /// Returns the metric under which this run's duplicates are counted.
     pub fn duplicates(&self) -> Metric {
         let begins_anew = self.fault().starts_with("kill") || self.params.mm2_at.starts_with("source");
         if begins_anew { Metric::CopiedAgain } else { Metric::Duplicates }
     }
 
-    /// What was measured.
+    /// Returns the measured metrics.
     pub fn measures(&self) -> Measures {
         let value = |(name, metric, unit): &(&str, Metric, f64)| {
             let metric = if *metric == Metric::Duplicates { self.duplicates() } else { *metric };
@@ -118,7 +118,7 @@ impl MirrorRun {
     }
 }
 
-/// The measures of a run, from its numbers.
+/// Builds a run's metrics from its numbers.
 pub(super) fn measures(numbers: BTreeMap<metrics::Metric, f64>) -> Measures {
     let dropped = numbers.contains_key(&metrics::Metric::Mirror(Metric::TasksDropped));
     let branch = if dropped { Branch::TasksDropped } else { Branch::TasksKept };
