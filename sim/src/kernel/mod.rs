@@ -396,8 +396,8 @@ impl<P: Process> Simulation<P> {
     }
 }
 
-fn assert_distinct(who: &str, streams: impl Iterator<Item = u64>) {
+fn assert_distinct(kind: &str, streams: impl Iterator<Item = u64>) {
     let mut streams: Vec<_> = streams.collect();
     streams.sort_unstable();
-    assert!(streams.windows(2).all(|pair| pair[0] != pair[1]), "two {who} share their streams of chance");
+    assert!(streams.windows(2).all(|pair| pair[0] != pair[1]), "two {kind} share an RNG stream");
 }

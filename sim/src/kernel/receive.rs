@@ -1,4 +1,4 @@
-//! The receiving half of streams: order, the buffer of a process that does not read, ACKs.
+//! The receiving side of TCP streams: reordering, the receive buffer of a paused process, and ACKs.
 
 use models::process::{CloseReason, Input, Process};
 use models::time::Span;
@@ -71,10 +71,10 @@ impl<P: Process> Simulation<P> {
         }
         let half = &mut self.conns[conn.index as usize].halves[usize::from(side)];
         half.hear(now, sequence, stamp);
-        assert!(sequence + u32::from(more) < half.next, "what arrives was sent");
+        assert!(sequence + u32::from(more) < half.next, "a segment arrived that was never sent");
         assert!(
             half.una <= half.received && half.received <= half.next,
-            "acknowledged, received and sent, in this order"
+            "sequence numbers must satisfy acknowledged <= received <= sent"
         );
         if more == 0 && self.takes_at_once(conn, side, sequence) {
             return self.take_segment(conn, side);
@@ -90,7 +90,7 @@ impl<P: Process> Simulation<P> {
         }
         let first = sequence.max(half.received);
         if orphaned && matches!(half.segment(first).body, Body::Message(_) | Body::Ahead) {
-            // Nobody will ever read it (`TCPAbortOnData`).
+            // The data will never be read (`TCPAbortOnData`).
             self.send_reset(conn, receiver);
             return self.forget_end(conn, receiver);
         }
@@ -133,7 +133,8 @@ impl<P: Process> Simulation<P> {
         self.arrivals = arrivals;
     }
 
-    /// Whether a segment from the end `side` is the next one, the only one that has arrived, and its reader reads.
+    /// Returns whether the fast path applies: the segment from the end `side` is the next one, no later one has
+    /// arrived, and the receiver is not paused.
     fn takes_at_once(&self, conn: ConnRef, side: Side, sequence: u32) -> bool {
         let known = &self.conns[conn.index as usize];
         let half = &known.halves[usize::from(side)];
@@ -157,7 +158,7 @@ impl<P: Process> Simulation<P> {
         self.hand_over(conn, 1 - side, body);
     }
 
-    /// Gives the process at the end `side` what came in order.
+    /// Delivers in-order data to the process at the end `side`.
     fn hand_over(&mut self, conn: ConnRef, side: Side, body: Body<P::Message>) {
         if self.end_state(conn, side) != Some(EndState::Established) {
             return;
@@ -180,8 +181,8 @@ impl<P: Process> Simulation<P> {
         self.connection(conn).map(|known| known.ends[usize::from(side)].state)
     }
 
-    /// Acknowledges what came from the end `side`. Unless someone waits for it, the ACK is no event: its fate is decided
-    /// here, and its arrival noted.
+    /// Acknowledges data from the end `side`. Unless the sender is waiting for it, the ACK is not queued as an event:
+    /// its delivery is decided here and its arrival time recorded.
     pub(super) fn send_ack(&mut self, conn: ConnRef, side: Side, news: News, at_once: bool) {
         let Some(known) = self.conns.get_mut(conn.index as usize).filter(|c| c.generation == conn.generation) else {
             return;
@@ -194,7 +195,7 @@ impl<P: Process> Simulation<P> {
         let is_event = at_once || half.needs_acks();
         let wait = half.ack_delay(self.now, &self.hosts[usize::from(from.0)].tcp);
         let delay = if at_once { Span::ZERO } else { wait };
-        // Sent now as far as queues of lines are concerned: an ACK that waits must not keep a line from other packets.
+        // For link queues it is sent now, because a delayed ACK must not block other packets.
         let ack = half.receipt();
         let header = || known.header(1 - side, IP_TCP_HEADERS, false);
         let fate = self.network.transit(self.now, (from, to), IP_TCP_HEADERS, header);
@@ -219,8 +220,8 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// A rule that stops packets begins. An ACK that still waits for a segment to ride on meets it, although its fate was decided
-    /// when it began to wait; who rejects it says so when it is sent.
+    /// Applies a new blocking rule to delayed ACKs, whose delivery was decided when their delay began. A rejecting rule
+    /// sends its RST at the time the ACK would have left.
     pub(super) fn lose_waiting_acks(&mut self, rule: &Rule) {
         for index in 0..self.conns.len() {
             for side in [0, 1] {

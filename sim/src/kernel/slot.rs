@@ -1,4 +1,4 @@
-//! What the kernel keeps of a process and of a host.
+//! The kernel's state for each process and host.
 
 use std::collections::VecDeque;
 
@@ -17,7 +17,7 @@ use crate::net::tcp::TcpConfig;
 use super::queue::Ticket;
 use super::spec::{HostSpec, ProcessSpec, RestartPolicy};
 
-/// Timers at the end of their list that are looked at first.
+/// Number of most recent timers that a lookup checks first.
 const TAIL: usize = 8;
 
 /// Whether a process runs.
@@ -40,16 +40,16 @@ pub(crate) struct OpenConn {
 #[derive(Clone, Debug)]
 pub(crate) struct Slot<P: Process> {
     pub(crate) process: P,
-    /// Keys its streams of chance.
+    /// Key of its RNG streams.
     pub(crate) stream: u64,
     pub(crate) host: HostId,
     pub(crate) restart: RestartPolicy,
     /// The process that it is a part of, and starts with.
     pub(crate) part_of: Option<ProcessId>,
-    /// Least and greatest time of a start.
+    /// Minimum and maximum start-up time.
     pub(crate) start_up: (Span, Span),
     pub(crate) run: RunState,
-    /// The supervisor has orders not to start it.
+    /// Whether automatic restarts are disabled.
     pub(crate) held_down: bool,
     /// Its host starts it when it boots.
     pub(crate) starts_at_boot: bool,
@@ -69,9 +69,9 @@ pub(crate) struct Slot<P: Process> {
     pub(crate) inbox: VecDeque<Input<P::Message, P::Timer>>,
     /// Bytes of datagrams in the inbox.
     pub(crate) unread_datagrams: u32,
-    /// How long an input keeps a process busy that is short of CPU; zero for all others.
+    /// Processing time per input while the process is CPU-starved; otherwise zero.
     pub(crate) input_takes: Span,
-    /// The end of the input that it is busy with. What comes before waits in the inbox.
+    /// The event that ends the current input's processing time. Until then, new inputs wait in the inbox.
     pub(crate) busy: Option<Ticket>,
 }
 
@@ -103,12 +103,12 @@ impl<P: Process> Slot<P> {
         }
     }
 
-    /// Draws from the streams of another seed from now on.
+    /// Reseeds the process's RNG.
     pub(crate) fn rekey(&mut self, seed: u64) {
         self.random = Random::new(seed, Purpose::Process, self.stream);
     }
 
-    /// How long the next start takes.
+    /// Returns a random duration for the next start-up.
     pub(crate) fn draw_start_up(&mut self) -> Span {
         let (low, high) = self.start_up;
         if high == Span::ZERO { high } else { self.random.span(low, high) }
@@ -149,7 +149,7 @@ impl<P: Process> Slot<P> {
 /// A host.
 #[derive(Clone, Debug)]
 pub(crate) struct Host {
-    /// Keys its streams of chance.
+    /// Key of its RNG streams.
     pub(crate) stream: u64,
     pub(crate) up: bool,
     pub(crate) disk: Disk,

@@ -1,4 +1,4 @@
-//! What a simulation consists of.
+//! The specification of a simulation.
 
 use models::id::HostId;
 use models::time::{Instant, Span};
@@ -8,16 +8,16 @@ use crate::disk::DiskProfile;
 use crate::net::tcp::TcpConfig;
 use crate::net::topology::SiteGraph;
 
-/// Everything that a run is a function of, apart from what is done to it from outside.
+/// All inputs that determine a run, apart from external operations.
 #[derive(Clone, Debug)]
 pub struct SimulationSpec<P> {
-    /// The seed of all chance.
+    /// Seed of all RNG streams.
     pub seed: u64,
     /// The sites and the links between them. Sites are numbered by their node index, from 0 without gaps.
     pub sites: SiteGraph,
-    /// How long a packet takes within one host.
+    /// Packet latency within one host.
     pub loopback: Span,
-    /// TCP of all hosts that do not bring their own.
+    /// TCP settings of hosts without their own.
     pub tcp: TcpConfig,
     /// The hosts, by [`HostId`].
     pub hosts: Vec<HostSpec>,
@@ -28,44 +28,44 @@ pub struct SimulationSpec<P> {
 /// A host.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct HostSpec {
-    /// Which streams of chance it and its links draw from, as [`models::random::named`] makes it of a name; `None` is its
-    /// position. No two hosts may share one.
+    /// Key of the RNG streams of the host and its links, as [`models::random::named`] derives from a name; `None` uses
+    /// its position. Must be unique among hosts.
     pub stream: Option<u64>,
-    /// The site where it stands.
+    /// The host's site.
     pub site: u16,
     /// Its disk.
     pub disk: DiskProfile,
     /// Its clock.
     pub clock: ClockProfile,
-    /// The longest that a thread which is ready to run waits for a core ([`models::random::Random::wait`]).
+    /// Maximum scheduling delay of a runnable thread ([`models::random::Random::wait`]).
     pub thread_delay: Span,
-    /// Its TCP, if it differs from that of the others.
+    /// TCP settings that override the simulation's.
     pub tcp: Option<TcpConfig>,
 }
 
 /// A process.
 #[derive(Clone, Debug)]
 pub struct ProcessSpec<P> {
-    /// Which streams of chance it draws from, as for hosts. No two processes may share one.
+    /// Key of the process's RNG streams, as for hosts. Must be unique among processes.
     pub stream: Option<u64>,
-    /// Before its first start.
+    /// The process's state before its first start.
     pub process: P,
-    /// Where it runs.
+    /// The host that it runs on.
     pub host: HostId,
-    /// What its supervisor does when it ends.
+    /// The supervisor's policy when it exits.
     pub restart: RestartPolicy,
-    /// When it runs first; [`Instant::MAX`] if somebody has to start it.
+    /// Time of the first start; [`Instant::MAX`] if it must be started explicitly.
     pub start_at: Instant,
-    /// How long every later start takes until it runs: the least and the greatest, drawn uniformly.
+    /// Minimum and maximum start-up time of every later start, uniformly distributed.
     pub start_up: (Span, Span),
 }
 
-/// What the supervisor does when a process ends.
+/// The supervisor's policy when a process exits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum RestartPolicy {
-    /// Starts it again this much later.
+    /// Restart it after this delay.
     After(Span),
-    /// Nothing.
+    /// Do not restart it.
     Never,
 }
 
@@ -76,5 +76,5 @@ impl Default for RestartPolicy {
     }
 }
 
-/// The loopback device of a machine that is not busy.
+/// Loopback latency of an idle machine.
 pub const LOOPBACK: Span = Span::from_us(20);

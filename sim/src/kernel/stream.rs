@@ -1,11 +1,15 @@
-//! The sending half of streams: segments, the retransmission timer, the end of a connection.
+//! The sending side of TCP streams: segments, the retransmission timer and connection teardown.
 //!
-//! What Linux does and what the models rest on: one timer per direction, armed only while data is unacknowledged; on its
-//! expiry the head is sent again, with what was sent after it and fits in its packet, and nothing new until it is acknowledged,
-//! then all the rest; holes that later
-//! segments reveal are filled after about a round trip (RACK) without waiting for the timer; the last segment is sent once more
-//! soon after it (the tail loss probe), from which the first timeout counts; timers go off on the wheel's ticks. The congestion
-//! window lets a bulk leave in steps.
+//! The following Linux behaviour is modelled:
+//!
+//! - There is one timer per direction, armed only while data is unacknowledged.
+//! - When it expires, the oldest segment is resent, with any following ones that fit in its packet. Nothing new is sent
+//!   until that is acknowledged; then the rest is resent.
+//! - Holes revealed by later segments are filled after about a round trip (RACK), without waiting for the timer.
+//! - The last segment is resent once, shortly after it was sent (tail loss probe). The first timeout counts from that
+//!   probe.
+//! - Timers fire on the ticks of the timer wheel.
+//! - The congestion window releases bulk data in steps.
 
 use models::id::{ConnId, ProcessId};
 use models::process::{CloseReason, Input, Payload, Process};
@@ -23,7 +27,7 @@ pub(super) const IP_UDP_HEADERS: u32 = 28;
 /// With timestamps.
 pub(super) const IP_TCP_HEADERS: u32 = 52;
 
-/// Why something has not been sent yet.
+/// Reason why data has not been sent yet.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Unsent {
     /// Each write leaves by itself (`TCP_NODELAY`).
@@ -146,7 +150,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Something will not be acknowledged in time: sees to it that the deadline is looked at.
+    /// Arms the retransmission timer, because some data will not be acknowledged in time.
     pub(super) fn expect_timeout(&mut self, conn: ConnRef, side: Side) {
         let Some(known) = self.conns.get_mut(conn.index as usize).filter(|c| c.generation == conn.generation) else {
             return;
@@ -158,7 +162,7 @@ impl<P: Process> Simulation<P> {
         }
         let due = half.due(tcp);
         match half.timer {
-            // It may be late by its bucket in the wheel; set anew it would be no earlier.
+            // The timer may be late by its wheel bucket, but resetting it would not make it earlier.
             Some((_, set_for, _)) if set_for <= due => return,
             Some((.., ticket)) => {
                 self.queue.cancel(ticket);
@@ -169,7 +173,7 @@ impl<P: Process> Simulation<P> {
         half.timer = Some((at, due, self.queue.push(at, Event::Retransmit { conn, side })));
     }
 
-    /// Looks at the deadline.
+    /// Handles the retransmission timer.
     pub(super) fn on_retransmit(&mut self, conn: ConnRef, side: Side) {
         let now = self.now;
         let Some(known) = self.connection(conn) else { return };
@@ -199,7 +203,7 @@ impl<P: Process> Simulation<P> {
         }
         half.back_off(now, &tcp);
         let head = half.una;
-        // From now on the sender waits for an ACK to go on, so those under way must arrive as events.
+        // The sender now needs an ACK to continue, so ACKs in flight must arrive as events.
         let acks = std::mem::take(&mut half.acks);
         self.fingerprint.fold(now.as_ns());
         self.fingerprint.fold(u64::from(conn.index) << 32 | u64::from(side) << 24 | 9);
@@ -211,7 +215,7 @@ impl<P: Process> Simulation<P> {
         self.expect_timeout(conn, side);
     }
 
-    /// Sends the last segment under way again without backing off (`tcp_send_loss_probe`).
+    /// Resends the last in-flight segment without backing off (`tcp_send_loss_probe`).
     fn probe(&mut self, conn: ConnRef, side: Side) {
         let tcp = self.hosts[usize::from(self.conns[conn.index as usize].ends[usize::from(side)].host.0)].tcp;
         let half = &mut self.conns[conn.index as usize].halves[usize::from(side)];
@@ -262,7 +266,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Goes on after an ACK: sends the rest again if it was lost, then what waited, and ends what is finished.
+    /// Continues after an ACK: resends lost segments, sends queued data, and releases a fully closed end.
     fn after_ack(&mut self, conn: ConnRef, side: Side, was_lost: bool) {
         let known = &mut self.conns[conn.index as usize];
         let half = &known.halves[usize::from(side)];
@@ -275,7 +279,7 @@ impl<P: Process> Simulation<P> {
         }
         self.flush(conn, side, Unsent::Queued);
         let half = &self.conns[conn.index as usize].halves[usize::from(side)];
-        // The deadline has come nearer, and what is under way may be lost already.
+        // The deadline has moved closer, and in-flight data may already be lost.
         if half.timer.is_some() || was_lost {
             self.expect_timeout(conn, side);
         }
@@ -290,7 +294,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// The kernel closes an end whose process is done with it: FIN behind what was said, or RST if something is unread.
+    /// Closes an end that its process has released: sends FIN after the pending data, or RST if there is unread data.
     pub(super) fn close_end(&mut self, conn: ConnRef, side: Side) {
         let Some(known) = self.connection(conn) else { return };
         let unread = known.halves[usize::from(1 - side)].unread > 0;
@@ -305,7 +309,8 @@ impl<P: Process> Simulation<P> {
                 let half = &mut known.halves[usize::from(side)];
                 half.retries = 0;
                 half.append(Body::Fin, 0);
-                // It stands behind what waits, and waits with it. Up to Linux 6.9 it alone needed no room in the congestion window.
+                // The FIN queues behind pending data. Up to Linux 6.9, a FIN on its own needed no room in the
+                // congestion window.
                 self.flush(conn, side, Unsent::JustWritten);
             }
             EndState::SynSent => self.forget_end(conn, side),
@@ -329,7 +334,7 @@ impl<P: Process> Simulation<P> {
         let fate = if known.astray { LOST } else { self.network.transit(self.now, (from, to), IP_TCP_HEADERS, header) };
         let Some(at) = fate.at else {
             self.counts.lost += 1;
-            // Nobody answers RST.
+            // An RST never triggers a response.
             if packet != Packet::Reset {
                 self.answer(conn, side, fate.told, opens);
             }
@@ -340,7 +345,8 @@ impl<P: Process> Simulation<P> {
         true
     }
 
-    /// Whoever stopped a packet of the end `side` tells it at once. A route that is lost ends only what is being dialled.
+    /// Delivers the immediate feedback for a blocked packet from the end `side`. A missing route fails only a
+    /// connection attempt.
     pub(super) fn answer(&mut self, conn: ConnRef, side: Side, told: Told, opens: bool) {
         let packet = match told {
             Told::Reset => Packet::Reset,
@@ -350,7 +356,7 @@ impl<P: Process> Simulation<P> {
         self.queue.push(self.now, Event::Packet { conn, side: 1 - side, packet });
     }
 
-    /// The connection ends at one end, and its process is told.
+    /// Ends the connection at one end, and notifies its process.
     pub(super) fn end_connection(&mut self, conn: ConnRef, side: Side, reason: CloseReason) {
         let Some(known) = self.connection(conn) else { return };
         let end = known.ends[usize::from(side)].clone();
@@ -363,7 +369,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// The kernel of one end forgets the connection; when both have, its place is free.
+    /// Drops one end's state. The connection's slot is freed once both ends are gone.
     pub(super) fn forget_end(&mut self, conn: ConnRef, side: Side) {
         let known = &mut self.conns[conn.index as usize];
         known.ends[usize::from(side)].state = EndState::Gone;

@@ -1,4 +1,4 @@
-//! What happens in a simulation, one by one: for stepping through a run, and for comparing two runs that should be the same.
+//! Event-by-event tracing, for stepping through a run and for comparing two runs that should be identical.
 
 use std::hash::{Hash, Hasher};
 
@@ -10,21 +10,21 @@ use models::time::Instant;
 
 use super::Simulation;
 
-/// One thing that happened.
+/// One trace entry.
 #[derive(Clone, Debug)]
 pub struct Noted<M, T> {
-    /// When.
+    /// Time of the entry.
     pub at: Instant,
-    /// To whom.
+    /// The process concerned.
     pub process: ProcessId,
-    /// In which life.
+    /// The process's incarnation.
     pub incarnation: u32,
-    /// What.
+    /// The content of the entry.
     pub what: What<M, T>,
 }
 
 impl<M: Payload, T: Hash> Noted<M, T> {
-    /// A fingerprint of all of it.
+    /// Returns a fingerprint of the whole entry.
     pub fn digest(&self) -> u64 {
         let mut into = Fingerprint::default();
         (self.at, self.process, self.incarnation).hash(&mut into);
@@ -37,19 +37,19 @@ impl<M: Payload, T: Hash> Noted<M, T> {
     }
 }
 
-/// What happened.
+/// Content of a trace entry.
 #[derive(Clone, Debug)]
 pub enum What<M, T> {
     /// The process was given an input.
     Input(Input<M, T>),
-    /// The process asked for something, while it handled the input before.
+    /// The process requested an effect while handling the preceding input.
     Effect(Effect<M, T>),
-    /// The kernel or a fault made something known.
+    /// An observation was recorded.
     Observed(Observation),
 }
 
 impl<M, T> What<M, T> {
-    /// The kind, in one word.
+    /// Returns the entry's kind as one word.
     pub fn kind(&self) -> &'static str {
         match self {
             Self::Input(input) => match input {
@@ -70,12 +70,12 @@ impl<M, T> What<M, T> {
 }
 
 impl<P: Process> Simulation<P> {
-    /// Keeps everything that happens from now on, until it is taken.
+    /// Starts recording a trace.
     pub fn start_trace(&mut self) {
         self.trace = Some(Vec::new());
     }
 
-    /// What has happened since tracing began or since this was last asked; nothing if there is no trace.
+    /// Takes the entries recorded since the last call; empty if tracing is off.
     pub fn take_trace(&mut self) -> Vec<Noted<P::Message, P::Timer>> {
         self.trace.as_mut().map(std::mem::take).unwrap_or_default()
     }
@@ -92,7 +92,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// The effects of the input that was traced last. What is observed comes again when it is carried out.
+    /// Traces the effects of the last input. Observations are skipped here, and traced when they are executed.
     pub(super) fn trace_effects(&mut self, process: ProcessId, effects: &[Effect<P::Message, P::Timer>]) {
         if self.trace.is_some() {
             for effect in effects.iter().filter(|effect| !matches!(effect, Effect::Observe(_))) {

@@ -1,4 +1,4 @@
-//! What can be seen of the kernel's own state from outside, for people.
+//! Read-only views of the kernel's state, for display.
 
 use models::id::{ConnId, ProcessId};
 use models::process::Process;
@@ -8,48 +8,48 @@ use crate::net::connection::EndState;
 
 use super::Simulation;
 
-/// One direction of a connection on which something is on its way or waits to be sent.
+/// One direction of a connection with data in flight or waiting to be sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Unacknowledged {
-    /// Who sent it.
+    /// The sender.
     pub from: ProcessId,
-    /// To whom.
+    /// The receiver.
     pub to: ProcessId,
     /// Segments sent and not acknowledged.
     pub sent: u32,
     /// Segments that wait to be sent for the first time.
     pub waiting: u32,
-    /// When the oldest of them was sent last.
+    /// Time at which the oldest segment was last sent.
     pub since: Instant,
     /// How often the retransmission timeout has been doubled since the last progress.
     pub backoff: u32,
-    /// When the oldest is sent again.
+    /// Time of the next retransmission.
     pub retransmission: Instant,
     /// The smoothed round trip.
     pub round_trip: Span,
-    /// The retransmission timeout as it is now, doubled as often as that happened.
+    /// The current retransmission timeout, including backoff.
     pub timeout: Span,
     /// The congestion window, in full packets.
     pub congestion_window: u32,
-    /// Whether the other end has closed the connection, or died, and this one does not know it yet.
+    /// Whether the other end has closed or died without this end knowing.
     pub is_half_open: bool,
 }
 
 impl<P: Process> Simulation<P> {
-    /// Bytes that hosts have sent to other sites, with all headers, lost packets included.
+    /// Returns the bytes sent between sites, including headers and lost packets.
     pub fn bytes_between_sites(&self) -> u64 {
         self.network.between_sites()
     }
 
-    /// Who is at the other end of a connection that `process` knows by this id; nothing once it is gone.
+    /// Returns the peer of the connection that `process` knows as `id`, or `None` once it is gone.
     pub fn peer(&self, process: ProcessId, id: ConnId) -> Option<ProcessId> {
         let open = self.slot(process).conn(id)?;
         let conn = &self.conns[open.conn.index as usize];
         (conn.generation == open.conn.generation).then(|| conn.ends[1 - usize::from(open.side)].process)
     }
 
-    /// All directions of connections with unacknowledged data. ACKs that have arrived count, though the sender may not have
-    /// looked at them yet.
+    /// Returns all connection directions with unacknowledged data. ACKs count from their arrival, even if the sender
+    /// has not processed them yet.
     pub fn unacknowledged(&self) -> Vec<Unacknowledged> {
         let mut found = Vec::new();
         for conn in &self.conns {

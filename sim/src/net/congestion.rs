@@ -1,12 +1,13 @@
-//! The congestion window, as far as it delays what is sent: slow start.
+//! TCP slow start: the part of congestion control that delays sending.
 //!
-//! A connection begins with ten packets (`TCP_INIT_CWND`), a retransmission timeout leaves one (`tcp_enter_loss`), and who writes
-//! again after a silence finds what was reached halved for each timeout that it took, down to the ten (`tcp_cwnd_restart`). What is acknowledged is added
-//! (`tcp_slow_start`), where the window was half used or more (`tcp_is_cwnd_limited`). So a log of a megabyte takes six round trips
-//! more than a heartbeat, and after an outage a queue drains in steps.
+//! A connection starts with a window of ten packets (`TCP_INIT_CWND`), and a retransmission timeout reduces it to one
+//! (`tcp_enter_loss`). After an idle period the window is halved once per elapsed timeout, down to ten
+//! (`tcp_cwnd_restart`). It grows by the acknowledged data (`tcp_slow_start`) if it was at least half used
+//! (`tcp_is_cwnd_limited`). A megabyte of log therefore takes six more round trips than a heartbeat, and after an
+//! outage a queue drains in steps.
 //!
-//! Packets of a window leave together and are acknowledged together, a round trip later: that is when the next ones leave.
-//! Not modelled: `ssthresh` and congestion avoidance, which nothing but loss leads to; the recovery from a loss without timeout.
+//! The packets of one window leave together and are acknowledged together a round trip later, when the next ones leave.
+//! Not modelled: `ssthresh` and congestion avoidance, which only loss triggers, and loss recovery without a timeout.
 
 use models::time::{Instant, Span};
 
@@ -14,7 +15,7 @@ use models::time::{Instant, Span};
 pub(crate) const FULL_SEGMENT: u32 = 1_448;
 /// `TCP_INIT_CWND`.
 const INITIAL: u32 = 10 * FULL_SEGMENT;
-/// The greatest send buffer, which no window exceeds: `net.ipv4.tcp_wmem[2]`.
+/// Maximum send buffer size, which bounds the window (`net.ipv4.tcp_wmem[2]`).
 const LARGEST: u32 = 4 << 20;
 
 /// The window of one direction. Packets that leave at once count as full ones, since Linux counts packets; those that wait are
@@ -22,9 +23,9 @@ const LARGEST: u32 = 4 << 20;
 #[derive(Clone, Debug)]
 pub(crate) struct Window {
     size: u32,
-    /// How much of it is under way.
+    /// Bytes of the window in flight.
     used: u32,
-    /// When what is under way left, or will.
+    /// Departure time of the data in flight, which may be in the future.
     round: Instant,
 }
 
@@ -35,12 +36,12 @@ impl Default for Window {
 }
 
 impl Window {
-    /// How many full packets may be under way at once.
+    /// Returns the window size in full packets.
     pub(crate) fn packets(&self) -> u32 {
         self.size / FULL_SEGMENT
     }
 
-    /// When the last of `bytes` leaves that are sent at `now`, where ACKs return after `rtt`.
+    /// Returns when the last of `bytes` written at `now` leaves, given that ACKs return after `rtt`.
     pub(crate) fn departure(&mut self, now: Instant, bytes: u32, rtt: Span) -> Instant {
         if now >= self.round + rtt {
             self.is_acknowledged();
@@ -57,7 +58,7 @@ impl Window {
         self.round.max(now)
     }
 
-    /// All that was under way is acknowledged.
+    /// Records that all data in flight was acknowledged.
     fn is_acknowledged(&mut self) {
         let used = std::mem::take(&mut self.used);
         if used >= self.size / 2 {
@@ -65,7 +66,7 @@ impl Window {
         }
     }
 
-    /// A process writes while nothing is under way; `timeout` is what a retransmission would take.
+    /// Shrinks the window for a write after an idle period. `timeout` is the retransmission timeout.
     pub(crate) fn restart(&mut self, now: Instant, timeout: Span) {
         self.is_acknowledged();
         let halvings = now.since(self.round).as_ns() / timeout.as_ns().max(1);
@@ -73,7 +74,7 @@ impl Window {
         self.size = halved.max(self.size.min(INITIAL));
     }
 
-    /// A retransmission timeout passed: one packet is sent, and what it acknowledges is the beginning of another slow start.
+    /// Resets the window to one packet after a retransmission timeout, which restarts slow start.
     pub(crate) fn collapse(&mut self, now: Instant) {
         *self = Self { size: FULL_SEGMENT, used: 0, round: now };
     }
@@ -136,7 +137,7 @@ mod tests {
         assert_eq!(departure(&mut idle, 1_351, 131), 1_381);
         idle.restart(at(10_000), TIMEOUT);
         assert_eq!(departure(&mut idle, 10_000, 11), 10_030);
-        // What waited for something else than a process is another matter.
+        // Without a restart, as for data that waited in the kernel, the window is kept.
         assert_eq!(departure(&mut window, 10_000, 260), 10_000);
     }
 

@@ -1,8 +1,8 @@
-//! A stream between two processes, as the kernels of both hosts know it.
+//! A TCP connection between two processes, with the kernel state of both hosts.
 //!
-//! A message is one segment. Its body leaves the sender's queue when the receiver's kernel accepts it, since nobody will
-//! need it again: the rest of the entry stays until it is acknowledged. ACKs of a healthy stream are no events: their time
-//! of arrival waits in [`Half::acks`] and is looked at when the sender has business with the stream next.
+//! A message is one segment. Its body moves out of the sender's queue when the receiver's kernel accepts it, since it
+//! is never needed again; the rest of the entry stays until it is acknowledged. ACKs on a healthy stream are not queued
+//! as events. Their arrival times wait in [`Half::acks`] until the sender next uses the stream.
 
 use std::collections::VecDeque;
 
@@ -15,17 +15,17 @@ use super::congestion::{FULL_SEGMENT, Window};
 use super::rule::Header;
 use super::tcp::{RttEstimator, Stamp, TcpConfig};
 
-/// Names a connection; stale once both kernels have forgotten it.
+/// A handle to a connection; stale once both ends have dropped it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct ConnRef {
     pub(crate) index: u32,
     pub(crate) generation: u32,
 }
 
-/// An end of a connection: 0 dialled, 1 accepted.
+/// An end of a connection: 0 is the connecting side, 1 the accepting side.
 pub(crate) type Side = u8;
 
-/// What a kernel knows of its end.
+/// TCP state of one end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum EndState {
     /// The SYN has not arrived yet.
@@ -36,7 +36,7 @@ pub(crate) enum EndState {
     SynReceived,
     /// Open.
     Established,
-    /// The process has closed it or died; the kernel still delivers what was said.
+    /// The process has closed it or died; the kernel still delivers the pending data.
     Orphaned,
     /// Forgotten. What arrives is answered by RST.
     Gone,
@@ -47,9 +47,9 @@ pub(crate) enum EndState {
 pub(crate) struct End {
     pub(crate) process: ProcessId,
     pub(crate) host: HostId,
-    /// Which life of the process.
+    /// The process's incarnation.
     pub(crate) incarnation: u32,
-    /// The process's name for it. Of the accepting end: zero until it is accepted.
+    /// The process's id for the connection. At the accepting end it is zero until the connection is accepted.
     pub(crate) id: ConnId,
     pub(crate) state: EndState,
 }
@@ -59,15 +59,15 @@ pub(crate) struct End {
 pub(crate) struct Connection<M> {
     pub(crate) generation: u32,
     pub(crate) port: Port,
-    /// The address that was dialled is nobody's: no packet arrives.
+    /// Whether the address belongs to no host, so that no packet arrives.
     pub(crate) astray: bool,
     pub(crate) ends: [End; 2],
-    /// What each end says.
+    /// The stream sent by each end.
     pub(crate) halves: [Half<M>; 2],
 }
 
 impl<M> Connection<M> {
-    /// What rules see of a packet of `bytes`, with its headers, that the end `side` sends.
+    /// Returns the header that rules match for a packet of `bytes`, including headers, from the end `side`.
     pub(crate) fn header(&self, side: Side, bytes: u32, opens: bool) -> Header {
         let [dialled, accepted] = &self.ends;
         let flow = u64::from(dialled.process.0) << 48 | u64::from(accepted.process.0) << 32 | u64::from(dialled.id.0);
@@ -93,29 +93,29 @@ pub(crate) enum Body<M> {
 pub(crate) struct Segment<M> {
     pub(crate) body: Body<M>,
     pub(crate) bytes: u32,
-    /// When it left last, or will: the congestion window may let it wait.
+    /// Time of its last departure, which the congestion window may put in the future.
     pub(crate) sent_at: Instant,
     pub(crate) retransmitted: bool,
     /// Reached the receiver, in order or not.
     pub(crate) arrived: bool,
 }
 
-/// An ACK that is no event.
+/// An ACK that is not queued as an event.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Ack {
-    /// When its sender, which may have it wait, sends it.
+    /// Departure time, after any ACK delay.
     pub(crate) leaves: Instant,
     /// When it arrives.
     pub(crate) arrives: Instant,
     pub(crate) ack: Receipt,
 }
 
-/// What a packet says of the other direction, as its sender knew it when it was made.
+/// The acknowledgement fields of a packet, as of its creation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Receipt {
     /// The first segment that it does not acknowledge.
     pub(crate) next: u32,
-    /// The stamp that it sends back (`TSecr`).
+    /// The echoed timestamp (`TSecr`).
     echo: Stamp,
 }
 
@@ -138,38 +138,39 @@ pub(crate) struct Half<M> {
     pub(crate) retries: u32,
     /// When the first of them was sent (`retrans_stamp`).
     pub(crate) retransmits_since: Instant,
-    /// The event that looks at the deadline, if one is in the queue. There is none while all is known to go well.
-    /// When it comes, and the deadline that it was set for.
+    /// The queued retransmission event, if any: its time, the deadline it was set for, and its ticket. There is none
+    /// while all data is known to be acknowledged in time.
     pub(crate) timer: Option<(Instant, Instant, Ticket)>,
     /// The tail loss probe has been sent since the last progress.
     pub(crate) probed: bool,
     /// When new data was last sent, or the last progress made: the probe's time counts from here.
     pub(crate) probe_from: Instant,
-    /// The receiver said that its buffer is full.
+    /// Whether the receiver has reported a full buffer.
     pub(crate) blocked: bool,
-    /// ACKs that wait or are under way.
+    /// ACKs that are delayed or in flight.
     pub(crate) acks: VecDeque<Ack>,
 
-    /// The receiver's: first segment not accepted.
+    /// Receiver: the first segment not yet accepted.
     pub(crate) received: u32,
-    /// The receiver's: bytes that its process has not read.
+    /// Receiver: bytes that its process has not read.
     pub(crate) unread: u32,
-    /// The receiver's: it turned a segment away for want of room.
+    /// Receiver: whether it dropped a segment because its buffer was full.
     pub(crate) refused: bool,
-    /// The receiver's: it answers what it is told, so an ACK may wait for the answer (`icsk_ack.pingpong`).
+    /// Receiver: whether it usually replies, so that ACKs may be delayed (`icsk_ack.pingpong`).
     pingpong: bool,
-    /// The receiver's: when data came last.
+    /// Receiver: arrival time of the last data.
     heard_at: Instant,
-    /// The receiver's: when the ACK that waits goes out alone.
+    /// Receiver: time at which the delayed ACK is sent on its own.
     ack_due: Option<Instant>,
-    /// The receiver's: the stamp that its packets send back (`ts_recent`).
+    /// Receiver: the timestamp to echo (`ts_recent`).
     echo: Stamp,
 
     /// Latest arrival of anything sent in this direction.
     last_arrival: Instant,
 }
 
-/// Appends to a ring that mostly holds one item. An empty one begins at the front again, or it would drag all its memory through the cache.
+/// Appends to a ring buffer that usually holds one item. An empty ring is rewound first, so that it does not cycle all
+/// of its memory through the cache.
 #[inline]
 fn push_back<T>(ring: &mut VecDeque<T>, item: T) {
     if ring.is_empty() {
@@ -212,7 +213,7 @@ impl<M> Half<M> {
         push_back(&mut self.segments, Segment { body, bytes, sent_at, retransmitted, arrived });
     }
 
-    /// Notes an ACK that is no event. It says all that those say which would arrive after it.
+    /// Records an ACK that is not queued as an event. It supersedes any that would arrive later.
     pub(crate) fn expect(&mut self, ack: Ack) {
         while self.acks.pop_back_if(|later| later.arrives >= ack.arrives).is_some() {}
         push_back(&mut self.acks, ack);
@@ -232,13 +233,13 @@ impl<M> Half<M> {
         self.una < self.next
     }
 
-    /// Whether the next timer is that of a tail loss probe: data is under way, and there is one probe an episode, before any
-    /// timeout.
+    /// Returns whether the next timer is a tail loss probe. There is one per episode, while data is in flight and
+    /// before any timeout.
     pub(crate) fn may_probe(&self) -> bool {
         self.is_outstanding() && self.backoff == 0 && !self.probed && !self.blocked
     }
 
-    /// When the sender acts unless an ACK comes: the probe, at the latest when the timeout would be, or the timeout.
+    /// Returns when the sender acts if no ACK arrives: at the probe or the timeout, whichever is earlier.
     pub(crate) fn due(&self, tcp: &TcpConfig) -> Instant {
         if !self.may_probe() {
             return self.deadline;
@@ -246,7 +247,8 @@ impl<M> Half<M> {
         self.deadline.min(self.probe_from + self.rtt.probe_timeout(tcp, self.next - self.una))
     }
 
-    /// New data is about to be sent. After the probe it sets the timer by the head's age again (`tcp_rearm_rto`).
+    /// Updates the timers before new data is sent. After a probe, the deadline is reset from the oldest segment's age
+    /// (`tcp_rearm_rto`).
     pub(crate) fn sends_new(&mut self, now: Instant, tcp: &TcpConfig) {
         self.probe_from = now;
         if self.probed && self.backoff == 0 && self.is_outstanding() {
@@ -255,19 +257,19 @@ impl<M> Half<M> {
         }
     }
 
-    /// Packets with `bytes` of data are sent at `now`: when the last of them leaves, as the congestion window lets it.
+    /// Returns when the congestion window lets the last of `bytes` sent at `now` leave.
     pub(crate) fn departure(&mut self, now: Instant, bytes: u32) -> Instant {
         self.window.departure(now, bytes, self.rtt.least())
     }
 
-    /// Its process is about to write.
+    /// Restarts the window if the process writes after an idle period.
     pub(crate) fn writes(&mut self, now: Instant, tcp: &TcpConfig) {
         if self.segments.is_empty() {
             self.window.restart(now, self.rtt.timeout(tcp));
         }
     }
 
-    /// The receiver of this direction says something itself, which takes a waiting ACK along.
+    /// Records that the receiver sent data of its own, which carries any delayed ACK.
     pub(crate) fn answered(&mut self, now: Instant, tcp: &TcpConfig) {
         if self.ack_due.take().is_some_and(|due| due <= now) {
             self.pingpong = false;
@@ -275,8 +277,8 @@ impl<M> Half<M> {
         self.pingpong |= self.heard_at > Instant::ZERO && now.since(self.heard_at) < tcp.ack_delay;
     }
 
-    /// Data that begins with `sequence` arrives. The stamp that is sent back is that of the first segment which no ACK covers yet, or
-    /// of the latest copy (`tcp_replace_ts_recent`).
+    /// Updates the echoed timestamp for data starting at `sequence`: that of the first segment not yet covered by an
+    /// ACK, or of the latest duplicate (`tcp_replace_ts_recent`).
     pub(crate) fn hear(&mut self, now: Instant, sequence: u32, stamp: Stamp) {
         let owes = self.ack_due.is_some_and(|due| due > now);
         if sequence < self.received || sequence == self.received && !owes {
@@ -284,8 +286,8 @@ impl<M> Half<M> {
         }
     }
 
-    /// How long the ACK of data that has just come waits. A receiver that does not answer acknowledges what its process reads
-    /// at once, as does any that owes two ACKs (`tcp_cleanup_rbuf`); who waited in vain stops waiting (`tcp_delack_timer`).
+    /// Returns the delay of the ACK for data that just arrived. It is zero if the receiver does not usually reply, or
+    /// owes two ACKs (`tcp_cleanup_rbuf`). A receiver whose delayed ACK timed out stops delaying (`tcp_delack_timer`).
     pub(crate) fn ack_delay(&mut self, now: Instant, tcp: &TcpConfig) -> Span {
         let waiting = self.ack_due.take();
         let alone = waiting.is_some_and(|due| due <= now);
@@ -303,39 +305,40 @@ impl<M> Half<M> {
         self.backoff > 0 || self.next < self.end() || self.blocked
     }
 
-    /// What the receiver's packets say now.
+    /// Returns the receiver's current acknowledgement fields.
     pub(crate) fn receipt(&self) -> Receipt {
         Receipt { next: self.received, echo: self.echo }
     }
 
-    /// Takes in the ACKs that have arrived by `now`.
+    /// Processes the ACKs that have arrived by `now`.
     pub(crate) fn absorb(&mut self, now: Instant, tcp: &TcpConfig) {
         while let Some(Ack { arrives: at, ack, .. }) = self.acks.front().copied()
             && at <= now
         {
             self.acks.pop_front();
-            // Half of them ride on data that has arrived before.
+            // Half of them were already piggybacked on earlier data.
             if ack.next > self.una {
                 self.acknowledge(at, ack, tcp);
             }
         }
     }
 
-    /// The sender learns at `at` what has arrived. Returns whether that is new.
+    /// Processes an ACK that arrives at `at`. Returns whether it acknowledges new data.
     pub(crate) fn acknowledge(&mut self, at: Instant, receipt: Receipt, tcp: &TcpConfig) -> bool {
         let Receipt { next: ack, echo } = receipt;
         if ack <= self.una {
             return false;
         }
-        assert!(ack <= self.next, "an ACK of what was never sent");
+        assert!(ack <= self.next, "an ACK covers data that was never sent");
         let (mut oldest, mut copied) = (None, false);
         for segment in (self.una..ack).map_while(|_| self.segments.pop_front()) {
             oldest.get_or_insert(segment.sent_at);
             copied |= segment.retransmitted;
         }
-        // The oldest is measured (`first_ackt`), so that an ACK which waited counts in full. Where a copy was sent of any, the stamp tells
-        // which one is acknowledged (`tcp_ack_update_rtt`). Data that went through while its ACKs were lost is acknowledged by what the
-        // receiver says next, perhaps many seconds after it got the last copy: that counts as a round trip.
+        // The RTT sample uses the oldest segment (`first_ackt`), so an ACK delay counts in full. After a retransmission
+        // the echoed timestamp is used instead (`tcp_ack_update_rtt`). If the data arrived but its ACKs were lost, the
+        // receiver's next packet acknowledges it, possibly many seconds after the last copy, and that whole time counts
+        // as a round trip.
         if let Some(sent_at) = oldest {
             let rtt = if copied { echo.age(at) } else { at - sent_at };
             self.rtt.sample(at, rtt, tcp.rto_min);
@@ -346,7 +349,7 @@ impl<M> Half<M> {
         self.probed = false;
         self.probe_from = at;
         self.blocked = false;
-        // What is still to leave is not late before it has.
+        // The timeout does not start before the segment has left.
         let head = self.segments.front().filter(|_| self.una < self.next).map(|head| head.sent_at);
         self.deadline = head.map_or(Instant::MAX, |left| left.max(at) + self.rtt.timeout(tcp));
         true
@@ -366,7 +369,7 @@ impl<M> Half<M> {
         self.deadline = now + tcp.backed_off(self.rtt.timeout(tcp), self.backoff);
     }
 
-    /// When a packet of this direction arrives, given the network's word; packets keep their order unless netem mixes them.
+    /// Returns a packet's arrival time, given the network's. Packets stay in order unless netem reorders them.
     pub(crate) fn arrival(&mut self, at: Instant, ordered: bool) -> Instant {
         if !ordered {
             return at;
@@ -375,14 +378,14 @@ impl<M> Half<M> {
         self.last_arrival
     }
 
-    /// How many segments after `sequence` go along when it is sent again (`tcp_retrans_try_collapse`): those that were sent after
-    /// it, as far as they fit into its packet and none is known to have arrived. Never what waits to be sent for the first time.
+    /// Returns how many following segments are merged into a retransmission of `sequence` (`tcp_retrans_try_collapse`).
+    /// They must have been sent before, fit in the packet, and not be known to have arrived.
     pub(crate) fn collapsible(&self, sequence: u32) -> u16 {
         self.fitting_behind(sequence, self.next)
     }
 
-    /// How many segments go along with the next new one, where all had to wait: the kernel appends a write to the last packet that has
-    /// not left (`tcp_sendmsg_locked`). They get one ACK, and make one measurement of the round trip.
+    /// Returns how many queued segments share a packet with the next new one, since the kernel appends writes to the
+    /// last unsent packet (`tcp_sendmsg_locked`). They get one ACK and one RTT sample.
     pub(crate) fn queued_together(&self) -> u16 {
         self.fitting_behind(self.next, self.end())
     }
@@ -399,7 +402,7 @@ impl<M> Half<M> {
         from.take_while(fits).take(usize::from(u16::MAX)).count() as u16
     }
 
-    /// Holes that the arrival of `sequence` shows: what was sent before it and has not arrived (RACK).
+    /// Returns the holes that the arrival of `sequence` reveals: earlier segments that have not arrived (RACK).
     pub(crate) fn holes_before(&self, sequence: u32) -> Vec<u32> {
         if sequence < self.una {
             return Vec::new();
@@ -409,20 +412,21 @@ impl<M> Half<M> {
         (self.una..).zip(before).filter(|(_, s)| !s.arrived && s.sent_at <= sent_at).map(|(n, _)| n).collect()
     }
 
-    /// What was sent and has not arrived.
+    /// Returns the segments that were sent and have not arrived.
     pub(crate) fn missing(&self) -> Vec<u32> {
         let sent = self.segments.iter().take((self.next - self.una) as usize);
         (self.una..).zip(sent).filter(|(_, s)| !s.arrived).map(|(n, _)| n).collect()
     }
 
-    /// The timeout of a handshake segment, from its `retries`: doubled by each, but for the first ones of a SYN.
+    /// Returns the timeout of a handshake segment. Each retry doubles it, except the first linear retries of a SYN.
     pub(crate) fn handshake_timeout(&self, tcp: &TcpConfig, side: Side) -> Span {
         let doubled = if side == 0 { self.retries.saturating_sub(tcp.syn_linear_timeouts) } else { self.retries };
         tcp.backed_off(tcp.rto_initial, doubled)
     }
 }
 
-/// A segment whose ACK waits for the next one tells how long it waited. Where there was a copy, the stamp that came back tells.
+/// The RTT sample includes the time that a segment's ACK was delayed. After a retransmission, it comes from the echoed
+/// timestamp.
 #[test]
 fn the_round_trip_of_the_oldest_segment_that_an_ack_covers_is_measured() {
     let tcp = TcpConfig::default();

@@ -1,8 +1,9 @@
-//! The virtual network: which packets arrive, and when.
+//! The virtual network, which decides whether and when packets arrive.
 //!
-//! A packet takes its route over the graph of sites ([`topology`]); then the rules that are in force between its two hosts
-//! ([`rule`]) add what is wrong: some stop packets, the others are in netem's words ([`netem`]). A fate is decided when the packet is sent: what is under
-//! way when a cut begins still arrives. [`connection`] and [`tcp`] hold the state of streams, which the kernel drives.
+//! A packet follows its route over the graph of sites ([`topology`]). The active rules between its two hosts ([`rule`])
+//! then block it or impair it as netem does ([`netem`]). The outcome is decided when the packet is sent, so packets
+//! already in flight when a partition begins still arrive. [`connection`] and [`tcp`] hold the stream state, which the
+//! kernel drives.
 
 mod congestion;
 pub(crate) mod connection;
@@ -23,7 +24,7 @@ use self::netem::{Departures, Netem, NetemState};
 use self::rule::{Effect, FULL_PACKET, Header, Rule, RuleId};
 use self::topology::{CERTAIN, Line, Route, Shaper, SiteGraph, Ways, ways};
 
-/// What becomes of a packet.
+/// The outcome of sending a packet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Fate {
     /// When it arrives, unless it is lost.
@@ -32,11 +33,11 @@ pub(crate) struct Fate {
     pub(crate) copy: Option<Instant>,
     /// Whether it keeps its place among the packets of its stream: netem alone lets them overtake each other.
     pub(crate) ordered: bool,
-    /// What its sender learns at once of a packet that is stopped.
+    /// Immediate feedback to the sender, if the packet is blocked.
     pub(crate) told: Told,
 }
 
-/// What a sender learns of a packet that is stopped.
+/// Feedback to the sender of a blocked packet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Told {
     Nothing,
@@ -53,15 +54,16 @@ pub(crate) const LOST: Fate = Fate { at: None, copy: None, ordered: true, told: 
 struct Pair {
     /// `None` on the same host.
     route: Option<u32>,
-    /// Whether they stand at different sites.
+    /// Whether the hosts are at different sites.
     is_far: bool,
-    /// Rules in force that drop every packet, and one more if there is no way at all.
+    /// Number of active rules that drop every packet, plus one if there is no route.
     cuts: u32,
-    /// Other rules in force that stop packets, oldest first.
+    /// Other active blocking rules, oldest first.
     filters: Vec<RuleId>,
-    /// Netem rules in force, oldest first.
+    /// Active netem rules, oldest first.
     netems: Vec<RuleId>,
-    /// Draws of the route, and apart from them those of rules, so that a rule leaves the rest as it was. Made when needed.
+    /// Separate RNG streams for the route and for rules, so that adding a rule does not change the route's random
+    /// values. Created on first use.
     base: Option<Box<Random>>,
     disturbed: Option<Box<Random>>,
 }
@@ -69,7 +71,7 @@ struct Pair {
 #[derive(Clone, Debug)]
 struct ActiveRule {
     rule: Rule,
-    /// One netem per sending host, as on its interface; the first is that of all where they share one.
+    /// One netem state per sending host, as on its interface. A shared netem uses only the first.
     states: Vec<NetemState>,
 }
 
@@ -78,7 +80,7 @@ struct ActiveRule {
 pub(crate) struct Network {
     seed: u64,
     hosts: usize,
-    /// What keys the streams of each host's links.
+    /// Key of the RNG streams of each host's links.
     streams: Arc<[u64]>,
     loopback: Span,
     routes: Arc<[Option<Route>]>,
@@ -128,7 +130,7 @@ impl Network {
         }
     }
 
-    /// Draws from the streams of another seed from now on.
+    /// Reseeds the RNG streams.
     pub(crate) fn rekey(&mut self, seed: u64) {
         self.seed = seed;
         for pair in &mut self.pairs {
@@ -152,7 +154,7 @@ impl Network {
         id
     }
 
-    /// Returns whether the rule was in force.
+    /// Removes a rule. Returns whether it was active.
     pub(crate) fn remove_rule(&mut self, id: RuleId) -> bool {
         let Some(ActiveRule { rule, .. }) = self.rules.remove(&id) else { return false };
         for pair in rule.pairs(self.hosts) {
@@ -171,13 +173,13 @@ impl Network {
         self.between_sites
     }
 
-    /// Whether there is a way and no cut on it.
+    /// Returns whether there is a route and no partition blocks it.
     pub(crate) fn is_open(&self, from: HostId, to: HostId) -> bool {
         self.pairs[usize::from(from.0) * self.hosts + usize::from(to.0)].cuts == 0
     }
 
-    /// How long after the first packet of a message the last one leaves, where a line is so slow that the sender has to wait. Lines
-    /// on a route work at the same time: the slowest counts.
+    /// Returns the time between the first and the last packet of a message on a bandwidth-limited route. The links of a
+    /// route work in parallel, so the slowest one decides.
     pub(crate) fn spread(&self, (from, to): (HostId, HostId), bytes: u32) -> Span {
         let behind = u64::from(bytes.saturating_sub(FULL_PACKET));
         if behind == 0 {
@@ -262,13 +264,13 @@ impl Network {
         Fate { at, copy, ordered, told: Told::Nothing }
     }
 
-    /// Whether one of the pair's rules stops a packet, and what its sender learns. The routing table of the sender is asked
-    /// before any firewall; of those, the one that drops silently is the last word.
+    /// Returns the sender's feedback if one of the pair's rules blocks the packet. The routing table applies before any
+    /// firewall; among firewall rules, a silent drop takes precedence.
     fn stopped(&mut self, pair: usize, from: HostId, to: HostId, packet: &Header) -> Option<Told> {
         let pair = &mut self.pairs[pair];
         let mut answer = None;
         for id in &pair.filters {
-            let rule = &self.rules.get(id).expect("a pair refers to rules in force").rule;
+            let rule = &self.rules.get(id).expect("a pair refers to active rules").rule;
             if !rule.is_for(packet) {
                 continue;
             }
@@ -292,8 +294,8 @@ impl Network {
         if pair.cuts > 0 { answer.map(|_| Told::Nothing) } else { answer }
     }
 
-    /// Passes a packet through the rules of its pair, one after the other; its copies on the route are under way for `ways`
-    /// besides.
+    /// Passes a packet through the pair's netem rules in order. `ways` holds the route latency of each copy, which is
+    /// added.
     fn disturb(
         &mut self,
         pair: usize,
@@ -306,7 +308,7 @@ impl Network {
         let random = pair.disturbed.get_or_insert_with(|| Box::new(stream(self.seed, &self.streams, from, to, 1)));
         let mut copies = [Some(now), None];
         for id in &pair.netems {
-            let active = self.rules.get_mut(id).expect("a pair refers to rules in force");
+            let active = self.rules.get_mut(id).expect("a pair refers to active rules");
             let Effect::Netem(netem) = &active.rule.effect else { continue };
             if !active.rule.is_for(packet) {
                 continue;
@@ -320,7 +322,7 @@ impl Network {
     }
 }
 
-/// How long a packet is under way on the links of a route as far as they have no netem; `None` if it is lost there.
+/// Returns a packet's latency on the links of a route, excluding netem; `None` if it is lost.
 #[inline]
 fn on_links(
     route: &Route,
@@ -331,7 +333,7 @@ fn on_links(
 ) -> Option<Span> {
     let mut way = route.delay;
     if route.jitter > Span::ZERO || route.survival < CERTAIN {
-        // One word decides both, so that loss and jitter can be switched without shifting each other's draws.
+        // One random word decides both, so that enabling loss or jitter does not shift the other's values.
         let word = base.get_or_insert_with(draws).word();
         if word & u64::from(u32::MAX) >= route.survival {
             return None;
@@ -352,7 +354,7 @@ fn on_links(
     Some(way)
 }
 
-/// When the copies of a packet have left the netems of its route, one after the other.
+/// Passes a packet through the netems of its route in order, and returns the departure times of its copies.
 fn shape(
     route: &Route,
     shapers: &mut [Shaper],
@@ -374,12 +376,12 @@ fn shape(
 fn pass(state: &mut NetemState, netem: &Netem, random: &mut Random, copies: Departures, bytes: u32) -> Departures {
     let mut leave = copies.into_iter().flatten().flat_map(|at| state.pass(netem, random, at, bytes)).flatten();
     let first_two = [leave.next(), leave.next()];
-    // Copies of copies beyond the second tell nothing new, but all of them pass.
+    // Only two copies are kept, but all of them must pass through the netem state.
     leave.for_each(drop);
     first_two
 }
 
-/// Where a connection falls in 2^32 equal parts: a hash of it and the run's seed (splitmix64), as nft's `jhash ... seed`.
+/// Hashes a connection and the run's seed to 32 bits (splitmix64), like nft's `jhash ... seed`.
 fn chosen(flow: u64, seed: u64) -> u64 {
     let mut word = flow.wrapping_add(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15)).wrapping_add(0x9e37_79b9_7f4a_7c15);
     word = (word ^ word >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);

@@ -1,8 +1,8 @@
-//! One packet's fate under netem's vocabulary, in integers, with netem's order of decisions and its correlated draws.
+//! A model of Linux netem in integer arithmetic, with its order of decisions and its correlated random values.
 //!
-//! The order is that of `netem_enqueue` in the kernel's `sch_netem.c`: duplicate, loss, corrupt, limit, then the way of the
-//! copy, then reorder or delay, then rate, then slots. A correlated draw mixes the last answer into the next word, so correlation changes the rate of loss
-//! (`loss 10% 25%` loses 2 %) as it does in the kernel.
+//! The order is that of `netem_enqueue` in `sch_netem.c`: duplicate, loss, corrupt, limit, the duplicate's own pass,
+//! reorder or delay, rate, slots. A correlated value mixes the previous result into the next, so correlation changes
+//! the loss rate as it does in the kernel (`loss 10% 25%` loses 2 %).
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -20,22 +20,22 @@ impl Ppm {
     /// Always.
     pub const ALWAYS: Self = Self(1_000_000);
 
-    /// The 32-bit threshold below which a draw means yes. [`Ppm::ALWAYS`] and above is every draw.
+    /// Returns the threshold below which a 32-bit random value is a hit. [`Ppm::ALWAYS`] and above always hit.
     pub(super) fn threshold(self) -> u64 {
         (u64::from(self.0.min(1_000_000)) << 32) / 1_000_000
     }
 }
 
-/// A probability, and how strongly each draw depends on the last one.
+/// A probability and its correlation between consecutive packets.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Chance {
-    /// How probable.
+    /// The probability.
     pub probability: Ppm,
-    /// How strongly correlated with the draw before.
+    /// Correlation with the previous packet's random value.
     pub correlation: Ppm,
 }
 
-/// How jitter is spread around the delay.
+/// Distribution of the jitter around the delay.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Distribution {
     /// Delay plus or minus jitter, all equally likely.
@@ -49,10 +49,10 @@ pub enum Distribution {
     ParetoNormal,
 }
 
-/// How packets are lost.
+/// Packet loss model.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Loss {
-    /// None is.
+    /// No loss.
     #[default]
     None,
     /// `loss random`.
@@ -83,61 +83,61 @@ pub enum Loss {
     },
 }
 
-/// What one netem does to the packets that pass it.
+/// Parameters of one netem queueing discipline.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Netem {
     /// Added to every packet that is not reordered.
     pub delay: Span,
     /// Spread of the delay. It reorders packets, as it does in the kernel.
     pub jitter: Span,
-    /// How strongly a packet's jitter depends on the one before.
+    /// Correlation of a packet's jitter with that of the previous one.
     pub delay_correlation: Ppm,
     /// The shape of the jitter.
     pub distribution: Distribution,
-    /// How packets are lost.
+    /// The loss model.
     pub loss: Loss,
-    /// How many come twice.
+    /// Probability of duplication.
     pub duplicate: Chance,
-    /// How many arrive damaged. Checksums catch them, so they are lost.
+    /// Probability of corruption. Checksums detect it, so corrupt packets are lost.
     pub corrupt: Chance,
-    /// How many are sent at once, overtaking those that are delayed.
+    /// Probability that a packet is sent immediately, overtaking delayed ones.
     pub reorder: Chance,
     /// Only every `gap`-th packet may be reordered; 0 and 1 mean any.
     pub gap: u32,
-    /// Bytes per second that leave; 0 is no bound. With a rate packets keep their order, whatever the jitter.
+    /// Rate limit in bytes per second; 0 is unlimited. With a limit, packets keep their order despite jitter.
     pub rate: u64,
-    /// Bytes that each packet has more on the line, or fewer.
+    /// Per-packet link overhead in bytes; may be negative.
     pub overhead: i32,
-    /// Bytes of the line's cells: packets take whole ones. 0 is no cells.
+    /// Cell size of the link in bytes; packets occupy whole cells. 0 disables cells.
     pub cell: u32,
-    /// Whether jitter leaves packets in their order. On a host this is a rate that no packet notices.
+    /// Whether packets keep their order despite jitter. On a real host this is done with a rate too high to matter.
     pub keep_order: bool,
     /// Packets leave only when a slot is open.
     pub slot: Option<Slot>,
-    /// Packets that may wait inside; 0 is no bound. The kernel's default is 1,000.
+    /// Maximum number of queued packets; 0 is unlimited. The kernel's default is 1,000.
     pub limit: u32,
-    /// All hosts that send pass the same one, as at a router. Otherwise each has its own.
+    /// Whether all sending hosts share one netem, as at a router. Otherwise each has its own.
     pub shared: bool,
 }
 
-/// Turns on a shared medium.
+/// Transmission slots on a shared medium.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Slot {
-    /// The least time until the next slot.
+    /// Minimum time until the next slot.
     pub min: Span,
-    /// The longest.
+    /// Maximum time until the next slot.
     pub max: Span,
-    /// Packets of a slot; 0 is no bound.
+    /// Maximum packets per slot; 0 is unlimited.
     pub packets: u32,
-    /// Bytes of a slot; 0 is no bound.
+    /// Maximum bytes per slot; 0 is unlimited.
     pub bytes: u32,
 }
 
-/// When copies of a packet leave a netem: up to two.
+/// Departure times of up to two copies of a packet.
 pub(crate) type Departures = [Option<Instant>; 2];
 
 impl Netem {
-    /// How long a packet keeps the line busy (`packet_time_ns`).
+    /// Returns a packet's transmission time (`packet_time_ns`).
     fn line_time(&self, bytes: u32) -> Span {
         if self.rate == 0 {
             return Span::ZERO;
@@ -149,7 +149,7 @@ impl Netem {
     }
 }
 
-/// What one netem remembers from packet to packet.
+/// State that a netem keeps between packets.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct NetemState {
     last_delay: u32,
@@ -157,7 +157,7 @@ pub(crate) struct NetemState {
     last_duplicate: u32,
     last_corrupt: u32,
     last_reorder: u32,
-    /// Of the Markov chain, 0 is the first state.
+    /// State of the Markov loss model, starting at 0.
     chain: u8,
     since_reordered: u32,
     last_departure: Instant,
@@ -172,7 +172,7 @@ impl NetemState {
     pub(crate) fn pass(&mut self, netem: &Netem, random: &mut Random, now: Instant, bytes: u32) -> Departures {
         let doubled = hit(netem.duplicate, &mut self.last_duplicate, random);
         let lost = self.loses(netem.loss, random);
-        // A packet that is both arrives once.
+        // A packet that is both duplicated and lost arrives once.
         if lost && !doubled {
             return [None, None];
         }
@@ -180,7 +180,7 @@ impl NetemState {
         if self.is_full(netem, now) {
             return [None, None];
         }
-        // The copy enters anew at the root, with draws of its own, and is not doubled again.
+        // The duplicate is enqueued at the root with its own random values, and is not duplicated again.
         let copy = if doubled && !lost { self.pass_copy(netem, random, now, bytes) } else { None };
         let first = self.depart(netem, random, now, bytes);
         if damaged { [copy, None] } else { [Some(first), copy] }
@@ -195,7 +195,7 @@ impl NetemState {
             return None;
         }
         let leaves = self.depart(netem, random, now, bytes);
-        // The receiver throws it away; until then it has had its place in the queue.
+        // A corrupt packet occupies the queue, although the receiver discards it.
         (!damaged).then_some(leaves)
     }
 
@@ -232,7 +232,7 @@ impl NetemState {
         at
     }
 
-    /// When a packet that is due at `at` leaves: with the slot that is being waited for, or with a new one.
+    /// Returns when a packet due at `at` leaves: in the pending slot, or in a new one.
     fn in_slot(&mut self, slot: Slot, random: &mut Random, (now, at): (Instant, Instant), bytes: u32) -> Instant {
         if self.slot_at < at {
             self.next_slot(slot, random, now);
@@ -313,7 +313,7 @@ fn hit(chance: Chance, last: &mut u32, random: &mut Random) -> bool {
         && u64::from(correlated(chance.correlation, last, random)) < chance.probability.threshold()
 }
 
-/// A draw that leans on the last one (`get_crandom`).
+/// Returns a random value correlated with the previous one (`get_crandom`).
 fn correlated(correlation: Ppm, last: &mut u32, random: &mut Random) -> u32 {
     let fresh = draw(random);
     if correlation == Ppm::NEVER {

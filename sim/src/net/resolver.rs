@@ -1,25 +1,25 @@
-//! What a host's resolver says wrongly of other hosts' names.
+//! DNS faults: incorrect answers of a host's resolver.
 
 use models::id::HostId;
 use models::time::Span;
 
-/// An answer to the question where a host is.
+/// Result of resolving a host's name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
-    /// Where it is.
+    /// The correct address.
     Right,
-    /// Where another host is.
+    /// The address of another host.
     Host(HostId),
-    /// An address that nobody has.
+    /// An address that belongs to no host.
     Nobody,
-    /// An error, after so much time.
+    /// An error, after this delay.
     Fails(Span),
 }
 
 /// The resolver of a host.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Resolver {
-    /// The newest one about a name holds.
+    /// Injected answers. For each name, the latest applies.
     wrong: Vec<(HostId, Answer)>,
 }
 
@@ -32,7 +32,7 @@ impl Resolver {
         self.wrong.push((name, answer));
     }
 
-    /// Takes one wrong answer away, the newest of its kind.
+    /// Removes the latest matching injected answer.
     pub(crate) fn mend(&mut self, name: HostId, answer: Answer) {
         if let Some(index) = self.wrong.iter().rposition(|wrong| *wrong == (name, answer)) {
             self.wrong.remove(index);

@@ -1,14 +1,14 @@
-//! Rules that disturb the packets between hosts, in one direction.
+//! One-directional rules that block or impair packets between hosts.
 
 use models::id::{HostId, Port};
 
 use super::netem::{Netem, Ppm};
 
-/// Names a rule in force.
+/// Id of an active rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RuleId(pub(crate) u32);
 
-/// What a rule does to a packet.
+/// Effect of a rule on a packet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Effect {
     /// Drops it silently.
@@ -19,9 +19,9 @@ pub enum Effect {
     RefuseNew,
     /// Drops the first packet of a connection silently, and lets all others pass: `ct state new drop`.
     DropNew,
-    /// The sender has no route: it drops the packet, and who dials is told at once.
+    /// The sender has no route: the packet is dropped, and a connection attempt fails immediately.
     NoRoute,
-    /// Drops it silently if it is larger, with its headers, than so many bytes. Packets are 1,500 bytes at most.
+    /// Drops it silently if it is larger than this many bytes, including headers. Packets are at most 1,500 bytes.
     Above(u32),
     /// Drops packets of some connections.
     Flows {
@@ -34,7 +34,7 @@ pub enum Effect {
     Netem(Netem),
 }
 
-/// Which packets a rule is for, by the port that the accepting end of their connection listens on.
+/// Selects packets by the listening port of their connection.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct PortFilter {
     /// Packets from that end.
@@ -44,7 +44,7 @@ pub struct PortFilter {
 }
 
 impl PortFilter {
-    /// Whether it lets all packets pass.
+    /// Returns whether the filter matches all packets.
     pub fn is_all(&self) -> bool {
         self.src.is_empty() && self.dst.is_empty()
     }
@@ -59,51 +59,51 @@ impl PortFilter {
 /// A rule for packets from any host of one set to any of another. Packets that stay on one host are not touched.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Rule {
-    /// Who sends.
+    /// The sending hosts.
     pub from: Vec<HostId>,
-    /// Who receives.
+    /// The receiving hosts.
     pub to: Vec<HostId>,
-    /// Which packets.
+    /// The packets that the rule matches.
     pub ports: PortFilter,
-    /// What happens.
+    /// The effect on matching packets.
     pub effect: Effect,
 }
 
-/// What rules look at.
+/// The packet fields that rules match on.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Header {
-    /// With IP and TCP headers.
+    /// Size including IP and TCP headers.
     pub(crate) bytes: u32,
     /// The port that it comes from, if its sender listens there.
     pub(crate) src: Option<Port>,
     /// The port that it goes to, if its receiver listens there.
     pub(crate) dst: Option<Port>,
-    /// Names its connection, or the pair of processes of a datagram.
+    /// Identifies the connection, or a datagram's pair of processes.
     pub(crate) flow: u64,
-    /// It opens a connection.
+    /// Whether the packet opens a connection.
     pub(crate) opens: bool,
 }
 
-/// Packets are no longer than that: a longer message travels in several.
+/// The MTU. Longer messages travel in several packets.
 pub(super) const FULL_PACKET: u32 = 1_500;
 
 impl Rule {
-    /// A silent cut in one direction.
+    /// Creates a silent one-way network partition (a *cut*).
     pub fn cut(from: Vec<HostId>, to: Vec<HostId>) -> Self {
         Self::new(from, to, Effect::Cut)
     }
 
-    /// A disturbance in one direction.
+    /// Creates a one-way netem impairment.
     pub fn netem(from: Vec<HostId>, to: Vec<HostId>, netem: Netem) -> Self {
         Self::new(from, to, Effect::Netem(netem))
     }
 
-    /// A rule for all packets in one direction.
+    /// Creates a rule for all packets in one direction.
     pub fn new(from: Vec<HostId>, to: Vec<HostId>, effect: Effect) -> Self {
         Self { from, to, ports: PortFilter::default(), effect }
     }
 
-    /// Whether the rule is for this packet.
+    /// Returns whether the rule matches the packet.
     pub(crate) fn is_for(&self, packet: &Header) -> bool {
         self.ports.matches(packet)
             && match self.effect {
@@ -118,7 +118,7 @@ impl Rule {
         self.effect == Effect::Cut && self.ports.is_all()
     }
 
-    /// The directed pairs it holds for, each once, as `from * hosts + to`.
+    /// Returns the distinct directed host pairs that the rule covers, as `from * hosts + to`.
     pub(super) fn pairs(&self, hosts: usize) -> Vec<usize> {
         let mut pairs = Vec::with_capacity(self.from.len() * self.to.len());
         for from in &self.from {

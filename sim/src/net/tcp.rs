@@ -1,18 +1,18 @@
-//! The knobs of a host's TCP under the names of Linux, and its round-trip estimator.
+//! A host's TCP settings, under their Linux names, and its round-trip time estimator.
 
 use models::time::{Instant, Span};
 
-/// What decides how a host's TCP retries. The defaults are those of Linux.
+/// A host's TCP retry settings. The defaults are those of Linux.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct TcpConfig {
-    /// `TCP_RTO_MIN`: least room for variation of the round trip.
+    /// `TCP_RTO_MIN`: minimum allowance for round-trip variation.
     pub rto_min: Span,
-    /// `TCP_TIMEOUT_INIT`: before the round trip was measured, and for SYN.
+    /// `TCP_TIMEOUT_INIT`: the timeout for SYN, and before the first round-trip sample.
     pub rto_initial: Span,
-    /// `TCP_RTO_MAX`: where doubling ends.
+    /// `TCP_RTO_MAX`: upper bound of the backoff.
     pub rto_max: Span,
-    /// `net.ipv4.tcp_retries2`: an established connection is given up when it has retransmitted for as long as so many
-    /// retransmissions take that begin with 200 ms ([`TcpConfig::patience`]).
+    /// `net.ipv4.tcp_retries2`: an established connection is dropped after the time that this many retransmissions
+    /// would take with an initial timeout of 200 ms ([`TcpConfig::patience`]).
     pub retries2: u32,
     /// `net.ipv4.tcp_orphan_retries` in effect: the same for a connection that its process has closed.
     pub orphan_retries: u32,
@@ -22,11 +22,10 @@ pub struct TcpConfig {
     pub syn_linear_timeouts: u32,
     /// `net.ipv4.tcp_synack_retries`.
     pub synack_retries: u32,
-    /// Bytes that a connection holds for a process that does not read: what `tcp_rmem` 131072 leaves for data. Also the
-    /// bound for datagrams, per process.
+    /// Bytes buffered per connection for a process that does not read: the data share of `tcp_rmem` 131072. Also the
+    /// per-process limit for datagrams.
     pub receive_buffer: u32,
-    /// `TCP_DELACK_MIN`: how long the ACK of in-order data waits for a segment to ride on, where the conversation has gone
-    /// back and forth.
+    /// `TCP_DELACK_MIN`: time for which the ACK of in-order data waits to be piggybacked, on an interactive connection.
     pub ack_delay: Span,
 }
 
@@ -60,12 +59,12 @@ const LEVEL_SHIFT: u32 = 3;
 /// Levels of the wheel.
 const LEVELS: u32 = 9;
 
-/// What the kernel's count of ticks shows at boot: it wraps at 32 bits five minutes later (`INITIAL_JIFFIES`).
+/// The kernel's tick count at boot, which wraps at 32 bits five minutes later (`INITIAL_JIFFIES`).
 const INITIAL_JIFFIES: u64 = (1 << 32) - Span::from_secs(300).as_ns() / JIFFY.as_ns();
 
-/// How long a kernel timer takes that is set when the machine's monotonic clock shows `now`, for `after`: Linux rounds up to its
-/// ticks, and the farther off a timer is, the coarser are the buckets of the wheel that it is put in. It is late by up to an
-/// eighth (`calc_wheel_index`, since 4.8). The buckets lie where the count of ticks says, which begins at boot.
+/// Returns the actual duration of a kernel timer set for `after` at monotonic time `now`. Linux rounds up to ticks, and
+/// puts distant timers in coarser buckets of its wheel, so they fire up to an eighth late (`calc_wheel_index`, since
+/// 4.8). Buckets are aligned to the tick count since boot.
 pub(crate) fn wheel(now: Instant, after: Span) -> Span {
     let tick = JIFFY.as_ns();
     let jiffies = after.as_ns().div_ceil(tick);
@@ -79,7 +78,7 @@ pub(crate) fn wheel(now: Instant, after: Span) -> Span {
     Span::from_ns((fires - INITIAL_JIFFIES) * tick - now.as_ns())
 }
 
-/// A moment in whole milliseconds, as segments carry it and ACKs send it back (RFC 7323). It wraps after 49 days.
+/// A TCP timestamp in whole milliseconds (RFC 7323). It wraps after 49 days.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Stamp(u32);
 
@@ -88,7 +87,7 @@ impl Stamp {
         Self((at.as_ns() / Span::from_ms(1).as_ns()) as u32)
     }
 
-    /// How long ago that was: 1 ms at least (`tcp_rtt_tsopt_us`).
+    /// Returns the timestamp's age, at least 1 ms (`tcp_rtt_tsopt_us`).
     pub(crate) fn age(self, now: Instant) -> Span {
         Span::from_ms(Self::of(now).0.wrapping_sub(self.0).max(1).into())
     }
@@ -100,15 +99,15 @@ impl TcpConfig {
         (base * (1 << backoff.min(32))).min(self.rto_max)
     }
 
-    /// How long after its first retransmission a connection is given up (`tcp_model_timeout`): what `retries` of them would
-    /// take from a timeout of 200 ms, whatever the timeout really was.
+    /// Returns the time from the first retransmission until a connection is dropped (`tcp_model_timeout`): the duration
+    /// of `retries` retransmissions starting at 200 ms, regardless of the actual timeout.
     pub(crate) fn patience(&self, retries: u32) -> Span {
         let doublings = (self.rto_max.as_ns() / TCP_RTO_MIN.as_ns()).max(1).ilog2();
         let doubled = TCP_RTO_MIN * ((2u64 << retries.min(doublings)) - 1);
         doubled + self.rto_max * u64::from(retries.saturating_sub(doublings))
     }
 
-    /// The same in whole ticks, as the kernel keeps it.
+    /// Rounds a span up to whole ticks, as the kernel stores it.
     fn in_ticks(span: Span) -> Span {
         Span::from_ns(span.as_ns().div_ceil(JIFFY.as_ns()) * JIFFY.as_ns())
     }
@@ -124,13 +123,13 @@ pub(crate) struct RttEstimator {
     deviation4: u64,
     /// Its maximum in this round trip.
     deviation4_max: u64,
-    /// What the timeout uses.
+    /// Four times the variation used for the timeout.
     variation4: u64,
-    /// When the round trip that `deviation4_max` covers ends.
+    /// End of the round trip that `deviation4_max` covers.
     round_ends: Instant,
-    /// The least measurement, 0 before the first one.
+    /// The minimum sample; 0 before the first.
     least: u64,
-    /// The timeout that follows from all this, in whole ticks. It is asked for more often than measured.
+    /// The resulting timeout in whole ticks, cached because it is read more often than it changes.
     timeout: Span,
 }
 
@@ -170,7 +169,8 @@ impl RttEstimator {
         }
     }
 
-    /// The least round trip measured (`tcp_min_rtt`): that of an ACK that did not wait. Zero before the first measurement.
+    /// Returns the minimum round trip measured (`tcp_min_rtt`), which excludes ACK delays. Zero before the first
+    /// sample.
     pub(crate) fn least(&self) -> Span {
         Span::from_ns(self.least)
     }
@@ -185,8 +185,8 @@ impl RttEstimator {
         if self.srtt8 == 0 { tcp.rto_initial } else { self.timeout.min(tcp.rto_max) }
     }
 
-    /// How long after the last segment a tail loss probe is due (`tcp_schedule_loss_probe`): two round trips, and where a
-    /// single segment is under way what its ACK may be late.
+    /// Returns the delay of a tail loss probe after the last segment (`tcp_schedule_loss_probe`): two round trips, plus
+    /// an allowance for a delayed ACK if only one segment is in flight.
     pub(crate) fn probe_timeout(&self, tcp: &TcpConfig, under_way: u32) -> Span {
         if self.srtt8 == 0 {
             return tcp.rto_initial;
@@ -194,7 +194,7 @@ impl RttEstimator {
         Span::from_ns(self.srtt8 >> 2) + if under_way == 1 { tcp.rto_min } else { TIMEOUT_MIN }
     }
 
-    /// A quarter of the round trip: how long a hole may be mere reordering (`tcp_rack_reo_wnd`).
+    /// Returns the time for which a hole may be mere reordering: a quarter of the round trip (`tcp_rack_reo_wnd`).
     pub(crate) fn reordering_window(&self) -> Span {
         Span::from_ns(self.srtt8 >> 5)
     }

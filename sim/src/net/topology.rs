@@ -1,4 +1,4 @@
-//! Sites, and the links between them, as a graph; what a packet meets on its way when nothing is wrong.
+//! The graph of sites and links, which determines a packet's route and latency in the absence of faults.
 
 use std::sync::Arc;
 
@@ -13,42 +13,42 @@ use super::netem::{Netem, NetemState, Ppm};
 /// One direction of a link between sites, or the inside of a site.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LinkProfile {
-    /// How long a packet is under way.
+    /// One-way latency.
     pub delay: Span,
     /// Plus or minus up to this much, uniformly. Streams stay in order; datagrams may overtake each other.
     pub jitter: Span,
-    /// How many packets are lost.
+    /// Packet loss rate.
     pub loss: Ppm,
-    /// Bytes per second; 0 is no bound. Shared by all that use the link.
+    /// Bandwidth in bytes per second, shared by all users of the link; 0 is unlimited.
     pub rate: u64,
-    /// How long a packet may wait for the line before it is dropped. Zero is no bound.
+    /// Maximum queueing time before a packet is dropped; zero is unlimited.
     pub queue: Span,
-    /// What packets pass besides, before all that. All that use a link share it; inside a site each host has one of its own.
-    /// With it packets of a stream may overtake each other, as netem lets them.
+    /// A netem that packets pass first. All users of a link share it; inside a site each host has its own. It may
+    /// reorder the packets of a stream.
     pub netem: Option<Netem>,
 }
 
 impl LinkProfile {
-    /// By this the shortest way is found.
+    /// Returns the edge weight for shortest-path routing.
     fn length(&self) -> Span {
         self.delay + self.netem.map_or(Span::ZERO, |netem| netem.delay)
     }
 }
 
-/// A site: hosts that are near each other.
+/// A site: a group of nearby hosts, such as a data centre or availability zone.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Site {
-    /// For people.
+    /// Display name.
     pub name: Arc<str>,
-    /// Between two hosts of the site, each way. Its `rate` and `queue` are not looked at: a site's switch is no bottleneck,
-    /// but a host's interface may be, which its netem says.
+    /// The link between any two hosts of the site. Its `rate` and `queue` are ignored, because a site's switch is not a
+    /// bottleneck; use its netem to limit a host's interface.
     pub inside: LinkProfile,
 }
 
 /// The sites, in the order of their indices, and the directed links between them.
 pub type SiteGraph = StableDiGraph<Site, LinkProfile>;
 
-/// The way from one site to another: properties add up over its links.
+/// The route from one site to another, with the combined properties of its links.
 #[derive(Clone, Debug)]
 pub(crate) struct Route {
     pub(crate) delay: Span,
@@ -57,7 +57,7 @@ pub(crate) struct Route {
     pub(crate) survival: u64,
     /// Links with a bounded rate, as indices into the network's lines.
     pub(crate) lines: Vec<u32>,
-    /// Links with a netem, as indices into the network's shapers, in the order of the way.
+    /// Links with a netem, as indices into the network's shapers, in route order.
     pub(crate) shapers: Vec<u32>,
 }
 
@@ -69,7 +69,7 @@ pub(crate) struct Line {
     pub(crate) free_at: Instant,
 }
 
-/// A netem that stands in the way.
+/// A netem on a link.
 #[derive(Clone, Debug)]
 pub(crate) struct Shaper {
     pub(crate) netem: Netem,
@@ -78,30 +78,30 @@ pub(crate) struct Shaper {
 }
 
 impl Shaper {
-    /// What a packet from `host` meets.
+    /// Returns the netem state that applies to packets from `host`.
     pub(crate) fn state(&mut self, host: HostId) -> &mut NetemState {
         let index = if self.states.len() == 1 { 0 } else { usize::from(host.0) };
         &mut self.states[index]
     }
 }
 
-/// What lies between the sites.
+/// The routes between sites, and the link state that they share.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Ways {
-    /// `None` where there is no way, by `from * sites + to`.
+    /// Routes indexed by `from * sites + to`; `None` if there is no route.
     pub(crate) routes: Vec<Option<Route>>,
     pub(crate) lines: Vec<Line>,
     pub(crate) shapers: Vec<Shaper>,
 }
 
-/// What an edge of the graph has of its own.
+/// Indices of an edge's rate limiter and shaper.
 #[derive(Clone, Copy, Debug, Default)]
 struct Own {
     line: Option<u32>,
     shaper: Option<u32>,
 }
 
-/// The routes between all sites, and what they share, for a network of so many hosts.
+/// Computes the routes between all sites for a network of `hosts` hosts.
 pub(crate) fn ways(graph: &SiteGraph, hosts: usize) -> Ways {
     let (mut lines, mut shapers) = (Vec::new(), Vec::new());
     let mut shaper = |netem: Option<Netem>, states| {

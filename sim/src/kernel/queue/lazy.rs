@@ -1,4 +1,4 @@
-//! Orders that cannot take a key out of their middle: cancelled ones stay until they come to the top, or are swept out.
+//! Priority queues with lazy deletion: cancelled keys stay until they reach the top or are swept out.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -7,20 +7,20 @@ use models::time::Instant;
 
 use super::Key;
 
-/// Below that many cancelled keys a sweep costs more than it saves.
+/// Number of cancelled keys below which a sweep costs more than it saves.
 pub(super) const SWEEP_MIN: usize = 256;
 
 /// A priority queue of keys without removal.
 pub(super) trait Keys {
     fn len(&self) -> usize;
     fn push(&mut self, key: Key);
-    /// Takes the least key out if it is due at `limit`.
+    /// Removes the smallest key if it is due by `limit`.
     fn pop_until(&mut self, limit: Instant) -> Option<Key>;
     fn retain(&mut self, keep: impl Fn(Key) -> bool);
     fn iter(&self) -> impl Iterator<Item = Key>;
 }
 
-/// Keys, some of which are of events that were cancelled.
+/// A key queue that may contain keys of cancelled events.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Lazy<K> {
     pub(super) keys: K,
@@ -32,7 +32,7 @@ impl<K: Keys> Lazy<K> {
         self.keys.push(key);
     }
 
-    /// Some event inside was cancelled.
+    /// Records a cancellation, and sweeps if most keys are stale.
     pub(super) fn cancel(&mut self, is_live: impl Fn(Key) -> bool) {
         self.stale += 1;
         if self.stale > SWEEP_MIN && self.stale * 2 > self.keys.len() {

@@ -1,7 +1,7 @@
 //! The event queue: ordered by time, then by insertion, with cancellation.
 //!
-//! Events stay put in a slab. What puts them in order holds small keys, and there are four of these; they differ in speed
-//! and in nothing else. `docs/performance.md` compares them.
+//! Events are stored in a slab, and a separate structure orders small keys. Its four implementations differ only in
+//! speed; `docs/performance.md` compares them.
 
 mod lazy;
 mod radix;
@@ -18,13 +18,13 @@ use self::lazy::{Lazy, Quaternary};
 use self::radix::Radix;
 use self::wheel::Wheel;
 
-/// What puts the events in order.
+/// The data structure that orders events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum QueueKind {
     /// A hierarchical timing wheel: constant time for everything, cancellation included.
     #[default]
     Wheel,
-    /// The standard library's binary heap. Cancelled events stay in it until they are due, or the majority.
+    /// The standard library's binary heap. Cancelled events stay in it until they are due or form the majority.
     BinaryHeap,
     /// A heap whose nodes have four children.
     QuaternaryHeap,
@@ -33,10 +33,10 @@ pub enum QueueKind {
 }
 
 impl QueueKind {
-    /// All of them, the default first.
+    /// All kinds, the default first.
     pub const ALL: [Self; 4] = [Self::Wheel, Self::BinaryHeap, Self::QuaternaryHeap, Self::RadixHeap];
 
-    /// As it is written on the command line.
+    /// Returns the name used on the command line.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Wheel => "wheel",
@@ -46,20 +46,20 @@ impl QueueKind {
         }
     }
 
-    /// The one of that name.
+    /// Returns the kind with this name.
     pub fn parse(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|kind| kind.name() == name)
     }
 }
 
-/// Names an event that is still in the queue.
+/// A handle for cancelling a queued event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Ticket {
     slot: u32,
     sequence: u64,
 }
 
-/// Where an event stands in the order, and in the slab.
+/// An event's sort key and slab slot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Key {
     at: Instant,
@@ -68,7 +68,7 @@ struct Key {
 }
 
 impl Key {
-    /// One number to compare. Sequences differ, so the slot never decides.
+    /// Combines time and sequence into one comparable number. Sequences are unique, so the slot is not needed.
     fn rank(self) -> u128 {
         u128::from(self.at.as_ns()) << 64 | u128::from(self.sequence)
     }
@@ -113,7 +113,8 @@ impl Order {
         }
     }
 
-    /// The wheel's way is inlined, so that a key stays in registers; the code of the others stays out of the event loop.
+    /// Inserts a key. The wheel's path is inlined so that the key stays in registers; the other kinds stay out of the
+    /// event loop.
     #[inline]
     fn push(&mut self, key: Key) {
         if let Self::Wheel(wheel) = self { wheel.push(key.at, key.sequence, key.slot) } else { self.push_any(key) }
@@ -132,12 +133,12 @@ impl Order {
 
 #[derive(Clone, Debug)]
 struct Entry<E> {
-    /// Of the event inside. A key with another sequence is left over from a cancelled event.
+    /// Sequence of the stored event. A key with another sequence belongs to a cancelled event.
     sequence: u64,
     event: Option<E>,
 }
 
-/// The events that are to come.
+/// The queue of future events.
 #[derive(Clone, Debug)]
 pub struct Queue<E> {
     order: Order,
@@ -153,12 +154,12 @@ impl<E> Default for Queue<E> {
 }
 
 impl<E> Queue<E> {
-    /// No events.
+    /// Creates an empty queue.
     pub fn new(kind: QueueKind) -> Self {
         Self { order: Order::new(kind), entries: Vec::new(), free: Vec::new(), sequence: 0 }
     }
 
-    /// Goes on with another kind of order. Tickets stay valid.
+    /// Switches to another implementation. Tickets stay valid.
     pub fn reorder(&mut self, kind: QueueKind) {
         let mut order = Order::new(kind);
         while let Some(key) = self.next_key(Instant::MAX) {
@@ -167,21 +168,21 @@ impl<E> Queue<E> {
         self.order = order;
     }
 
-    /// Moves events to other times; `f` is given an event and its time. Those of one moment stay in the order in which they
-    /// were put in. No event may be moved before one that was taken out. Looks at all events: for rare occasions.
+    /// Reschedules events: `f` maps an event and its time to the new time. Simultaneous events keep their insertion
+    /// order. No event may move before one that was already popped. Visits every event, so use it rarely.
     pub fn retime(&mut self, mut f: impl FnMut(&E, Instant) -> Instant) {
         let mut keys = Vec::new();
         while let Some(key) = self.next_key(Instant::MAX) {
-            let event = self.entries[key.slot as usize].event.as_ref().expect("a key that is handed out has its event");
+            let event = self.entries[key.slot as usize].event.as_ref().expect("a live key has an event");
             keys.push(Key { at: f(event, key.at), ..key });
         }
-        // Keys of one moment are expected in order.
+        // Simultaneous keys must be inserted in sequence order.
         keys.sort_unstable();
         self.order = Order::new(self.order.kind());
         keys.into_iter().for_each(|key| self.order.push(key));
     }
 
-    /// Puts an event in. It comes behind all others of the same moment. `at` must not lie before an event that was taken out.
+    /// Inserts an event after all others with the same time. `at` must not precede an event that was already popped.
     #[inline(always)]
     pub fn push(&mut self, at: Instant, event: E) -> Ticket {
         self.sequence += 1;
@@ -198,7 +199,7 @@ impl<E> Queue<E> {
         (self.entries.len() - 1) as u32
     }
 
-    /// Takes an event out before its time. Returns whether it was still there.
+    /// Cancels an event. Returns whether it was still queued.
     pub fn cancel(&mut self, ticket: Ticket) -> bool {
         let entry = &mut self.entries[ticket.slot as usize];
         if entry.sequence != ticket.sequence || entry.event.take().is_none() {
@@ -216,12 +217,12 @@ impl<E> Queue<E> {
         true
     }
 
-    /// The next event if it is due at `limit`.
+    /// Removes and returns the next event, if it is due by `limit`.
     #[inline]
     pub fn pop_until(&mut self, limit: Instant) -> Option<(Instant, E)> {
         let key =
             if let Order::Wheel(wheel) = &mut self.order { wheel.pop_until(limit)? } else { self.next_key(limit)? };
-        let event = self.entries[key.slot as usize].event.take().expect("a key that is handed out has its event");
+        let event = self.entries[key.slot as usize].event.take().expect("a live key has an event");
         self.free.push(key.slot);
         Some((key.at, event))
     }
@@ -238,7 +239,7 @@ impl<E> Queue<E> {
         }
     }
 
-    /// When the next event is due. Looks at many of them: not for every event.
+    /// Returns the time of the next event. It may scan many events, so do not call it per event.
     pub fn next_at(&self) -> Option<Instant> {
         let is_live = |key: Key| is_live(&self.entries, key);
         match &self.order {

@@ -19,7 +19,7 @@ pub(super) struct Radix {
     due: VecDeque<Key>,
     /// By the highest bit that differs from `last`.
     buckets: Vec<Vec<Key>>,
-    /// Which buckets hold something.
+    /// Bitmap of non-empty buckets.
     occupied: u64,
 }
 
@@ -47,7 +47,7 @@ impl Keys for Radix {
     }
 
     fn push(&mut self, key: Key) {
-        assert!(key.at.as_ns() >= self.last, "an event is put before one that has been taken out");
+        assert!(key.at.as_ns() >= self.last, "an event is scheduled before one that was already popped");
         self.len += 1;
         self.place(key);
     }

@@ -59,7 +59,7 @@ fn the_end_of_time_is_a_moment_too() {
     }
 }
 
-/// A span of any magnitude from nothing to hours, often one that came before.
+/// Returns a random span between zero and hours, often repeating an earlier value.
 fn draw_span(random: &mut Random) -> Span {
     match random.below(4) {
         0 => Span::from_us(random.below(3) * 500),

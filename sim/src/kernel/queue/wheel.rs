@@ -1,23 +1,24 @@
-//! A hierarchical timing wheel (Varghese and Lauck 1987). Time is cut into ticks; keys of the present tick are sorted, those of
-//! later ones wait in the slots of coarser and coarser levels, unsorted, and move down as their time comes near. Most
-//! timers are cancelled before they ever move.
+//! A hierarchical timing wheel (Varghese and Lauck 1987). Time is divided into ticks. Keys of the current tick are
+//! sorted; later keys wait unsorted in the slots of increasingly coarse levels, and move down as their time approaches.
+//! Most timers are cancelled before they ever move.
 
 use models::time::Instant;
 
 use super::Key;
 
-/// A tick lasts 2^20 ns, about a millisecond: longer, and more keys are sorted than need be; shorter, and most ticks are empty.
+/// A tick lasts 2^20 ns, about a millisecond. Longer ticks sort more keys than necessary; shorter ones are mostly
+/// empty.
 const TICK_BITS: u32 = 20;
 /// Each level has 64 slots, as many as a word has bits.
 const LEVEL_BITS: u32 = 6;
 const SLOTS: usize = 1 << LEVEL_BITS;
-/// Enough for every moment that there is.
+/// Enough levels to cover the whole time range.
 const LEVELS: usize = (u64::BITS - TICK_BITS).div_ceil(LEVEL_BITS) as usize;
-/// So many sorted keys are few.
+/// Number of sorted keys up to which insertion is linear.
 const FEW: usize = 8;
-/// Instead of a slot: the key is among the sorted ones.
+/// Sentinel slot for a key in the sorted list.
 const NEAR: u32 = u32::MAX;
-/// Instead of a link: there is none.
+/// Sentinel for the end of a list.
 const END: u32 = u32::MAX;
 
 /// A key in a slot's list.
@@ -35,13 +36,13 @@ struct Link {
 pub(super) struct Wheel {
     /// The present tick. Keys of this one and of earlier ones are in `near`.
     tick: u64,
-    /// In order, the next one at the end.
+    /// Sorted keys, with the next one last.
     near: Vec<Key>,
     /// By slot of the slab.
     links: Vec<Link>,
     /// The first link of each slot.
     heads: Vec<u32>,
-    /// Which slots of each level hold something. They all lie ahead of the present tick.
+    /// Bitmap of non-empty slots per level. All of them lie after the current tick.
     occupied: [u64; LEVELS],
 }
 
@@ -69,7 +70,8 @@ impl Wheel {
         }
     }
 
-    /// Puts a key among the sorted ones. A few are moved one by one, which costs less than a search and a call to move them.
+    /// Inserts a key into the sorted list. For a few keys, shifting them one by one is cheaper than a search and a bulk
+    /// move.
     fn insert_near(&mut self, key: Key) {
         let mut place = self.near.len();
         if place > FEW {
@@ -131,7 +133,7 @@ impl Wheel {
         self.near.pop()
     }
 
-    /// Turns to the next slot that holds something, unless it begins after the tick `limit`.
+    /// Advances to the next non-empty slot, unless it begins after the tick `limit`.
     fn turn(&mut self, limit: u64) -> bool {
         let Some(level) = self.occupied.iter().position(|slots| *slots != 0) else { return false };
         let slot = self.occupied[level].trailing_zeros() as usize;

@@ -1,4 +1,4 @@
-//! Processes, timers, disks; runs as values.
+//! Processes, timers and disks; determinism and cloning of runs.
 
 use models::id::{DiskToken, TimerId};
 use models::observation::DownCause;
@@ -11,7 +11,7 @@ fn timer(id: u64, ms: u64, timer: u8) -> Effect<Word, u8> {
 }
 
 #[test]
-fn timers_never_fire_once_cancelled_or_in_another_life() {
+fn timers_never_fire_once_cancelled_or_in_another_incarnation() {
     let mut world = World::new(1, Span::ZERO);
     for effect in [timer(1, 10, 1), timer(2, 20, 2), timer(3, 6_000, 3), Effect::CancelTimer(TimerId(1))] {
         world.act(0, effect);
@@ -103,7 +103,7 @@ fn a_process_reads_a_sigterm_when_it_runs_and_goes_in_its_own_time() {
 }
 
 #[test]
-fn the_supervisor_starts_what_ended_unless_told_otherwise() {
+fn the_supervisor_restarts_a_process_unless_it_is_held_down() {
     let killed = |lossy, cause| Observation::Down { lossy, cause };
     let exited = || DownCause::Exited(Arc::from("asked to"));
     let mut world = World::new(1, Span::ZERO);
@@ -198,7 +198,7 @@ fn a_run_is_a_function_of_its_seed_and_a_clone_goes_on_like_its_original() {
 
 #[test]
 fn an_observer_is_shown_everything_once_and_in_order_however_a_run_is_cut() {
-    // Several times what is shown together, and a rest.
+    // Several full batches of observations, plus a remainder.
     let last = 3 * SHOWN_TOGETHER as u64 + 100;
     let seen_in_pieces_of = |ms: u64| {
         let mut world = World::new(1, Span::ZERO);
@@ -232,7 +232,7 @@ fn joined_processes_start_and_end_together() {
     }
     [whole, part].into_iter().for_each(|id| world.sim.terminate(id));
     let told = |world: &World| [0, 1].map(|id| world.when(id, Note::Terminate).is_some());
-    assert_eq!(told(&world), [false, true], "the part is told first");
+    assert_eq!(told(&world), [false, true], "the part is signalled first");
     world.act(1, timer(2, 10, 97));
     world.run_to(world.sim.now().as_ms() + 1_000);
     assert_eq!((up(&world), told(&world)), ([true, false], [true, true]), "and passes it on");

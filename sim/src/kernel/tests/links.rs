@@ -1,11 +1,11 @@
-//! Links that are a netem.
+//! Links with netem impairments.
 
 use super::*;
 use crate::net::netem::{Chance, Loss as Losses, Netem, Ppm, Slot};
 
 const ALL: Chance = Chance { probability: Ppm::ALWAYS, correlation: Ppm::NEVER };
 
-/// When `datagrams` sent at once arrive over such a link, by ms.
+/// Returns the arrival times in ms of `datagrams` sent at once over such a link.
 fn arrivals(netem: Netem, datagrams: u32) -> Vec<u64> {
     let link = LinkProfile { delay: Span::from_ms(1), netem: Some(netem), ..LinkProfile::default() };
     let mut world = World::with(2, link, RestartPolicy::default());

@@ -1,4 +1,4 @@
-//! Small worlds of two to four processes, driven by hand.
+//! Kernel tests on small, manually driven simulations of two to four processes.
 
 mod lifecycle;
 mod links;
@@ -21,10 +21,10 @@ use crate::net::rule::{Rule, RuleId};
 use crate::net::topology::{LinkProfile, Site, SiteGraph};
 
 const PORT: Port = Port(1);
-/// Words from here on are short.
+/// Messages with this value or higher are short.
 const SHORT: u32 = 2_000_000;
 
-/// Notes what happens to it, listens on [`PORT`], and answers if told to.
+/// Test process that logs its inputs, listens on [`PORT`] and optionally echoes messages.
 #[derive(Clone, Debug, Default)]
 struct Node {
     echo: bool,
@@ -93,7 +93,7 @@ impl Process for Node {
         loss == Loss::PageCache
     }
 
-    /// Those from 50 on end a wait for input.
+    /// Timers numbered 50 and higher are read timeouts.
     fn yields_to_input(timer: &u8) -> bool {
         *timer >= 50
     }
@@ -213,7 +213,7 @@ impl World {
         log.iter().filter_map(|(_, note)| if let Note::Said(word) = note { Some(*word) } else { None }).collect()
     }
 
-    /// When `note` was first made, in ms.
+    /// Returns the time in ms at which `note` was first logged.
     fn when(&self, id: u16, note: Note) -> Option<u64> {
         self.sim.process(ProcessId(id)).log.iter().find(|(_, n)| *n == note).map(|(at, _)| at.as_ms())
     }

@@ -1,8 +1,9 @@
-//! What a silent cut does to a stream: the measurements that decide the models.
+//! TCP streams under a silent network partition, checked against measurements of real kernels.
 
 use super::*;
 
-/// Cuts a busy connection, says something into the cut, heals it, and tells when it was heard, in ms after it was said.
+/// Partitions a busy connection, sends a message, and heals the partition. Returns the message's extra delivery delay
+/// in ms.
 fn heard_after(rtt_ms: u64, talk: Talk, cut_ms: u64) -> u64 {
     let mut world = World::new(2, Span::from_ms(rtt_ms));
     let conn = world.open(0, 1);
@@ -20,8 +21,8 @@ fn heard_after(rtt_ms: u64, talk: Talk, cut_ms: u64) -> u64 {
         assert!(world.sim.remove_rule(rule));
     }
     world.run_to(said_at + cut_ms + 200_000);
-    assert_eq!(world.said(1).last(), Some(&101), "all is heard in the end, in order");
-    world.when(1, Note::Said(100)).expect("it was heard") - said_at - rtt_ms / 2
+    assert_eq!(world.said(1).last(), Some(&101), "everything arrives eventually, in order");
+    world.when(1, Note::Said(100)).expect("it arrived") - said_at - rtt_ms / 2
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -30,10 +31,12 @@ enum Talk {
     Answered,
 }
 
-/// When the head is sent for the `k`-th time by a timeout, ms after the word, by the kernel's rules: the probe of two segments
-/// is due after two round trips and 2 ms, the timeouts count from it, the first after a round trip and 200 ms, and the wheel
-/// makes each late by an eighth at most, and by two ticks. By the probe itself (0) only the last segment is sent: it shows the
-/// hole, which is filled a round trip and the quarter of one that may be reordering later.
+/// Returns when the oldest segment is resent by the `k`-th timeout, in ms after the write.
+///
+/// With two segments, the probe is due after two round trips plus 2 ms. Timeouts count from the probe, starting at one
+/// round trip plus 200 ms, and the timer wheel delays each by at most an eighth plus two ticks. The probe itself (`k` =
+/// 0) resends only the last segment. That reveals the hole, which is filled after a round trip plus a reordering window
+/// of a quarter of one.
 fn due(rtt_ms: u64, k: u32) -> std::ops::RangeInclusive<u64> {
     let probe = 2 * rtt_ms + 2;
     if k == 0 {
@@ -51,7 +54,7 @@ fn after_a_silent_cut_the_stream_moves_at_the_next_doubled_timeout() {
             for cut_ms in [1, 100, 400, 1_000, 30_000, 40_000] {
                 let heard = heard_after(rtt_ms, talk, cut_ms);
                 let next = (0..).find(|k| *due(rtt_ms, *k).end() >= cut_ms).expect("it doubles");
-                // Only a cut that ends while a timer is late leaves open which one it is.
+                // If the partition heals while a timer is late, either of two timeouts may be the one.
                 let open = *due(rtt_ms, next).start() < cut_ms;
                 let right = due(rtt_ms, next).contains(&heard) || open && due(rtt_ms, next + 1).contains(&heard);
                 assert!(
@@ -64,8 +67,8 @@ fn after_a_silent_cut_the_stream_moves_at_the_next_doubled_timeout() {
     }
 }
 
-/// The times after the word, in ms, at which a kernel of 6.18 sent data again (veth, RTT 0, HZ=250): one segment, whose probe
-/// is due when its timeout would be, and two, whose probe follows at once.
+/// Retransmission times of Linux 6.18 (veth, RTT 0, HZ=250), in ms after the write. With one segment the probe is due
+/// at the timeout; with two it follows immediately.
 #[test]
 fn retransmissions_come_when_a_real_kernel_sends_them() {
     let sent = |segments: u32| {
@@ -92,9 +95,9 @@ fn retransmissions_come_when_a_real_kernel_sends_them() {
     near(&sent(2), &[(4, 12), (206, 222), (620, 662), (1_452, 1_500), (3_110, 3_170), (6_400, 6_690)]);
 }
 
-/// What a kernel of 6.18 did (veth, RTT 0, HZ=250): five short segments were lost, two more were written while their timeout ran. The
-/// timeout sends the five as one packet; the two follow when it is acknowledged, which takes a receiver that has answered before
-/// 48 ms.
+/// Measured on Linux 6.18 (veth, RTT 0, HZ=250): five short segments were lost, and two more were written before the
+/// timeout. The timeout resends the five as one packet. The two follow its ACK, which takes 48 ms from a receiver that
+/// has replied before.
 #[test]
 fn a_timeout_sends_again_all_that_fits_in_a_packet_and_its_ack_may_wait() {
     let heard = |lost: u32, answers: bool| {
@@ -114,7 +117,7 @@ fn a_timeout_sends_again_all_that_fits_in_a_packet_and_its_ack_may_wait() {
         let at: Vec<u64> = (SHORT..SHORT + lost + 2).filter_map(|word| world.when(1, Note::Said(word))).collect();
         at.iter().map(|ms| ms - at[0]).collect::<Vec<_>>()
     };
-    assert_eq!(heard(5, false), [0; 7], "who has not answered acknowledges at once");
+    assert_eq!(heard(5, false), [0; 7], "a receiver that never replies does not delay its ACKs");
     assert_eq!(heard(5, true), [0, 0, 0, 0, 0, 40, 40]);
     let full = heard(20, true);
     assert_eq!((full[13], full[14], full[21]), (0, 40, 40), "1,448 bytes are a packet");
@@ -123,7 +126,7 @@ fn a_timeout_sends_again_all_that_fits_in_a_packet_and_its_ack_may_wait() {
 #[test]
 fn recovery_is_not_monotonic_in_the_length_of_the_cut() {
     let late = |cut_ms| heard_after(0, Talk::OneWay, cut_ms) - cut_ms;
-    // 0.21 s: retransmissions are due some 27, 54 and 108 s after the word.
+    // With an RTO of 0.21 s, retransmissions are due about 27, 54 and 108 s after the write.
     assert!(late(20_000) < late(30_000) && late(50_000) < late(20_000) && late(58_000) > 45_000);
 }
 
@@ -150,7 +153,7 @@ fn a_one_way_cut_lets_the_first_copy_through_and_holds_the_rest() {
 }
 
 #[test]
-fn what_the_peer_says_carries_the_ack_that_was_missing() {
+fn data_from_the_peer_carries_the_ack_that_was_missing() {
     let mut world = World::new(2, Span::ZERO);
     let conn = world.open(0, 1);
     let rule = world.cut(1, 0);
@@ -164,10 +167,10 @@ fn what_the_peer_says_carries_the_ack_that_was_missing() {
     assert_eq!((world.said(0), world.said(1)), (vec![50], vec![1, 2]), "no wait for the timer at 13 s");
 }
 
-/// Measured on election connections of ZooKeeper after cuts of one direction: `ss` showed timeouts of 4 to 16 s minutes later, on the
-/// side whose data had gone through.
+/// Measured on ZooKeeper election connections after one-way partitions: minutes later, `ss` showed timeouts of 4 to 16
+/// s on the side whose data had got through.
 #[test]
-fn after_a_one_way_cut_the_side_that_was_heard_waits_long_for_its_next_ack() {
+fn after_a_one_way_cut_the_side_whose_data_arrived_waits_long_for_its_next_ack() {
     let heard_after = |cut_from: u16| {
         let mut world = World::new(2, Span::from_ms(30));
         let conn = world.open(0, 1);
@@ -176,7 +179,8 @@ fn after_a_one_way_cut_the_side_that_was_heard_waits_long_for_its_next_ack() {
         world.send(0, conn, 1..2);
         world.run_to(13_000);
         world.sim.remove_rule(rule);
-        // It was heard when the cut began, and its last copy seconds ago: what the peer says now is the first ACK.
+        // The data arrived when the partition began, and its last copy seconds ago. The peer's message carries the
+        // first ACK.
         world.send(1, accepted, 50..51);
         world.run_to(60_000);
         let rule = world.cut(0, 1);
@@ -184,7 +188,7 @@ fn after_a_one_way_cut_the_side_that_was_heard_waits_long_for_its_next_ack() {
         world.run_to(61_500);
         world.sim.remove_rule(rule);
         world.run_to(120_000);
-        world.when(1, Note::Said(3)).expect("it was heard") - 60_000
+        world.when(1, Note::Said(3)).expect("it arrived") - 60_000
     };
     assert!((1_500..2_000).contains(&heard_after(0)), "nothing was acknowledged: {} ms", heard_after(0));
     // The probe is lost as well, and is followed by the timeout.
@@ -213,9 +217,9 @@ fn writes_that_waited_for_the_end_of_a_cut_fill_whole_packets() {
     assert_eq!([1, 14, 15].map(packets), [4, 4, 6]);
 }
 
-/// An ACK sends back the stamp of what it answers, whatever has arrived since.
+/// An ACK echoes the timestamp of the segment that it answers, regardless of later arrivals.
 #[test]
-fn no_round_trip_is_measured_shorter_than_the_line() {
+fn no_round_trip_is_measured_shorter_than_the_link() {
     for pause in 0..60 {
         let mut world = World::new(2, Span::from_ms(30));
         let conn = world.open(0, 1);
@@ -226,7 +230,7 @@ fn no_round_trip_is_measured_shorter_than_the_line() {
         while world.said(1).is_empty() {
             assert!(world.sim.step(Instant::MAX, &mut |_: &Observed| {}));
         }
-        world.run_to(world.when(1, Note::Said(1)).expect("it was heard") + 1 + pause);
+        world.run_to(world.when(1, Note::Said(1)).expect("it arrived") + 1 + pause);
         world.send(0, conn, 5..6);
         world.run_to(10_000);
         world.send(0, conn, 6..7);
@@ -249,7 +253,7 @@ fn a_connection_is_given_up_after_tcp_retries2() {
 }
 
 #[test]
-fn loss_costs_time_but_neither_words_nor_order() {
+fn loss_costs_time_but_neither_messages_nor_order() {
     let mut world = World::new(2, Span::from_ms(20));
     let conn = world.open(0, 1);
     let loss = crate::net::netem::Loss::Random(crate::net::netem::Chance {
@@ -269,7 +273,7 @@ fn loss_costs_time_but_neither_words_nor_order() {
     let counts = world.sim.events();
     assert!((300..2_000).contains(&counts.retransmissions), "{counts:?}");
     let log = &world.sim.process(ProcessId(1)).log;
-    let last = log.last().expect("it heard something").0.as_ms();
+    let last = log.last().expect("something arrived").0.as_ms();
     assert!(last < now + 1_500, "a stream under load keeps up: {last} against {now}");
 }
 

@@ -1,4 +1,4 @@
-//! Rules that answer, look at ports and sizes or choose connections; resolvers that are wrong; processes short of CPU.
+//! Rules that reject or filter by port, size or connection; faulty DNS; CPU starvation.
 
 use super::*;
 use crate::net::netem::Ppm;
@@ -15,9 +15,9 @@ fn closed(world: &World, id: u16) -> Vec<(u64, CloseReason)> {
     log.iter().filter_map(|(at, note)| Some((at.as_ms(), closed(note)?))).collect()
 }
 
-/// What a new connection and one in place meet under a rule: when they are closed and how, and whether data arrives.
+/// Checks a new and an existing connection under each rule: when and how they close, and whether data arrives.
 #[test]
-fn each_way_to_stop_packets_tells_its_own_story() {
+fn each_blocking_rule_has_its_own_symptoms() {
     let silence = (vec![], false);
     let told = |reason| (vec![(2_000, reason)], false);
     for (effect, dialled, in_place) in [
@@ -112,7 +112,7 @@ fn flow_loss_chooses_connections_and_chooses_the_same_again() {
 }
 
 #[test]
-fn a_wrong_resolver_leads_astray_until_it_is_mended() {
+fn a_faulty_resolver_misdirects_connections_until_it_is_repaired() {
     let refused = vec![(1_010, CloseReason::Refused)];
     for (answer, expected, reaches) in [
         (Answer::Right, vec![], Some(1)),
@@ -136,7 +136,7 @@ fn a_wrong_resolver_leads_astray_until_it_is_mended() {
         let reached: Vec<u16> = (1..4).filter(|id| world.said(*id).contains(&8)).collect();
         assert_eq!(reached, Vec::from_iter(reaches), "{answer:?}");
         world.sim.mend_name(HostId(0), HostId(1), answer);
-        assert!(world.open(0, 1).0 > conn.0, "a mended name is dialled rightly");
+        assert!(world.open(0, 1).0 > conn.0, "a repaired name resolves correctly");
     }
 }
 

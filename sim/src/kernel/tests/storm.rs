@@ -1,4 +1,4 @@
-//! Everything at once, by seed: nothing panics, nothing is heard twice or out of order, and no connection is leaked.
+//! Randomized test with all faults at once: no panics, no duplicate or reordered messages, and no leaked connections.
 
 use std::collections::BTreeMap;
 
@@ -69,11 +69,11 @@ fn storm(seed: u64) {
     let now = world.sim.now().as_ms();
     world.run_to(now + 400_000);
     for id in 0..3 {
-        // Eight words are said in one breath on one connection: each is heard after the one before, and once.
+        // Messages are sent in bursts of eight on one connection. Each must arrive once, in order.
         let mut next = BTreeMap::new();
         for word in world.said(id) {
             let expected = next.insert(word / 8, word + 1).unwrap_or(word / 8 * 8);
-            assert_eq!(word, expected, "seed {seed}: process {id} missed a word, or heard one twice");
+            assert_eq!(word, expected, "seed {seed}: process {id} missed a message or received one twice");
         }
         world.sim.kill(ProcessId(id));
         world.sim.hold_down(ProcessId(id));

@@ -21,7 +21,7 @@ fn a_connection_opens_talks_and_closes_at_latency() {
         "everything sent was read before the answer's RST"
     );
     assert_eq!(world.when(1, Note::Closed(CloseReason::Eof)), Some(105));
-    assert_eq!(world.said(0), Vec::<u32>::new(), "nothing is heard on a closed connection");
+    assert_eq!(world.said(0), Vec::<u32>::new(), "nothing is received on a closed connection");
     assert_eq!(world.sim.free_conns.len(), 1);
 }
 
@@ -154,8 +154,8 @@ fn a_process_may_talk_to_itself() {
     assert_eq!(world.sim.free_conns.len(), 1);
 }
 
-/// An ACK that waits is sent when its time has come, so a rule that began meanwhile stops it; the sender repeats what has arrived.
-/// Who is told that it was rejected has no connection any more.
+/// A delayed ACK is dropped by a rule that begins during its delay, so the sender retransmits data that has arrived. If
+/// the rule rejects the ACK, the receiver's connection is reset.
 #[test]
 fn an_ack_that_waits_meets_a_rule_that_begins_before_it_is_sent() {
     let after = |effect: RuleEffect, rule_after_ms: u64| {
@@ -186,9 +186,10 @@ fn an_ack_that_waits_meets_a_rule_that_begins_before_it_is_sent() {
     assert_eq!(after(Reset, 50), (0, None));
 }
 
-/// Words of 1,000 bytes; a full packet holds 1,448, and so the 20 packets of the second window 27 words and a packet.
+/// Messages have 1,000 bytes and a full packet 1,448, so the 20 packets of the second window hold 27 messages and a
+/// packet.
 #[test]
-fn a_bulk_is_heard_in_windows_that_double_each_round_trip() {
+fn bulk_data_arrives_in_windows_that_double_each_round_trip() {
     let mut world = World::new(2, Span::from_ms(10));
     let conn = world.open(0, 1);
     world.send(0, conn, 0..100);
@@ -219,6 +220,6 @@ fn after_a_timeout_what_was_lost_follows_in_windows_that_double() {
         world.run_to(first + 1 + 10 * round);
         heard.push(world.said(1).len());
     }
-    // Four packets hold the better part of six words.
+    // Four packets hold almost six messages.
     assert_eq!(heard, [1, 3, 8, 10]);
 }

@@ -1,4 +1,4 @@
-//! The model against what a real kernel did, and against arithmetic.
+//! Checks of the model against measurements of a real kernel, and against theory.
 
 use models::random::Purpose;
 
@@ -101,7 +101,7 @@ fn correlation_changes_the_rate_of_loss_as_in_the_kernel() {
         let chance = Chance { probability: Ppm(nominal * 10_000), correlation: Ppm(correlation * 10_000) };
         let found = lost_ppm(Loss::Random(chance));
         assert!(lost.contains(&found), "loss {nominal}% {correlation}%: {found} ppm");
-        // Corruption draws in the same way.
+        // Corruption uses the same correlated generator.
         let damaged = run(Netem { corrupt: chance, ..Netem::default() }, 400_000).0 * 5 / 2;
         assert!(lost.contains(&damaged), "corrupt {nominal}% {correlation}%: {damaged} ppm");
     }
@@ -136,7 +136,7 @@ fn a_packet_that_is_doubled_and_lost_arrives_once_and_its_copy_takes_its_own_cha
 }
 
 #[test]
-fn a_rate_or_the_wish_for_order_stops_jitter_from_reordering() {
+fn a_rate_or_keep_order_stops_jitter_from_reordering() {
     let jitter = Netem { delay: Span::from_ms(50), jitter: Span::from_ms(20), ..Netem::default() };
     let inversions = |netem| {
         let (_, _, delays) = run(netem, 400);
@@ -150,7 +150,7 @@ fn a_rate_or_the_wish_for_order_stops_jitter_from_reordering() {
 }
 
 #[test]
-fn a_full_queue_drops_at_its_tail_at_the_rate_of_the_line() {
+fn a_full_queue_drops_at_its_tail_at_the_rate_of_the_link() {
     // 200 packets of 1,000 bytes within 100 ms into 1 Mbit/s: `rate 1mbit limit 20` delivered 32 of them.
     let mut random = Random::new(3, Purpose::Link, 0);
     let mut state = NetemState::default();
