@@ -75,7 +75,8 @@ options! {
         log_segment_bytes: u32 = 1_073_741_824, "log.segment.bytes" in 14..=2_147_483_647;
         /// The log directories (`log.dirs` or `log.dir`). A new log goes to the one with the fewest logs.
         log_dirs: LogDirs = LogDirs::default(), "log.dirs";
-        /// Directory of the metadata log in KRaft mode; unset means the first of `log.dirs`. The broker halts if it fails.
+        /// Directory of the metadata log in KRaft mode; unset means the first of `log.dirs`. The broker halts if it
+        /// fails.
         metadata_log_dir: Option<Text> = None, "metadata.log.dir";
         /// Threads that recover the logs of a directory after an unclean stop.
         num_recovery_threads_per_data_dir: u32 = 1, "num.recovery.threads.per.data.dir" in 1..=2_147_483_647;
@@ -467,7 +468,8 @@ impl BrokerConfig {
         }
     }
 
-    /// Position in `log.dirs` of the directory that holds the metadata log; `None` if that log has a directory of its own.
+    /// Position in `log.dirs` of the directory that holds the metadata log; `None` if that log has a directory of its
+    /// own.
     pub fn metadata_dir(&self) -> Option<u8> {
         self.metadata_log_dir.as_ref().map_or(Some(0), |dir| self.log_dirs.position(&dir.0))
     }

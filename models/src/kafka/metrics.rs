@@ -62,7 +62,8 @@ metrics! {
     GlobalPartitionCount = "kafka.controller:type=KafkaController", Max;
     /// Live brokers, including those in controlled shutdown.
     ActiveBrokerCount = "kafka.controller:type=KafkaController", Max;
-    /// `ControllerState.value` of the event in progress, 0 without one. Observed when the event thread blocks or falls idle.
+    /// `ControllerState.value` of the event in progress, 0 without one. Observed when the event thread blocks or falls
+    /// idle.
     ControllerState = "kafka.controller:type=KafkaController", Max;
     /// Queued events. Observed when the event thread blocks or becomes idle.
     EventQueueSize = "kafka.controller:type=ControllerEventManager", Max;

@@ -304,8 +304,8 @@ pub struct FetchRequest {
     pub forgotten: Vec<TopicPartition>,
 }
 
-/// The incremental fetch session (KIP-227). Epoch 0 opens a session with the full list of partitions; the answer carries
-/// the session's id, and the next request has epoch 1.
+/// The incremental fetch session (KIP-227). Epoch 0 opens a session with the full list of partitions; the answer
+/// carries the session's id, and the next request has epoch 1.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct FetchSession {
     /// Given by the broker; 0 for none.

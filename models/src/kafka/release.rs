@@ -150,8 +150,8 @@ impl KafkaRelease {
         self.0.has(first)
     }
 
-    /// Whether it has the min ISR rules of KAFKA-15583: `min.insync.replicas` is capped at the replication factor, and the
-    /// high watermark does not advance while the ISR is smaller than that.
+    /// Whether it has the min ISR rules of KAFKA-15583: `min.insync.replicas` is capped at the replication factor, and
+    /// the high watermark does not advance while the ISR is smaller than that.
     pub fn has_strict_min_isr(self) -> bool {
         self.0.has(STRICT_MIN_ISR)
     }

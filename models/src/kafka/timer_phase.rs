@@ -1,8 +1,8 @@
 //! The phase of a broker's periodic timers.
 //!
-//! A real fault meets a broker that has run for an unknown time, so it falls anywhere between two ISR checks, heartbeats or
-//! pings. In a run the faults follow the start-up after a fixed warm-up: without a random phase, every seed would show the
-//! same detection time, such as 44 s for an ISR shrink that really takes 30 to 45 s.
+//! A real fault meets a broker that has run for an unknown time, so it falls anywhere between two ISR checks,
+//! heartbeats or pings. In a run the faults follow the start-up after a fixed warm-up: without a random phase, every
+//! seed would show the same detection time, such as 44 s for an ISR shrink that really takes 30 to 45 s.
 
 use crate::time::Span;
 use crate::world::Ctx;

@@ -21,7 +21,7 @@ pub struct Unacknowledged {
     pub waiting: u32,
     /// Time at which the oldest segment was last sent.
     pub since: Instant,
-    /// How often the retransmission timeout has been doubled since the last progress.
+    /// Number of times that the retransmission timeout has doubled since the last progress.
     pub backoff: u32,
     /// Time of the next retransmission.
     pub retransmission: Instant,

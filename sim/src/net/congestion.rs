@@ -18,8 +18,8 @@ const INITIAL: u32 = 10 * FULL_SEGMENT;
 /// Maximum send buffer size, which bounds the window (`net.ipv4.tcp_wmem[2]`).
 const LARGEST: u32 = 4 << 20;
 
-/// The window of one direction. Packets that leave at once count as full ones, since Linux counts packets; those that wait are
-/// merged and count by their bytes.
+/// The window of one direction. Packets that leave at once count as full ones, since Linux counts packets; those that
+/// wait are merged and count by their bytes.
 #[derive(Clone, Debug)]
 pub(crate) struct Window {
     size: u32,

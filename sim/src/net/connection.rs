@@ -132,9 +132,9 @@ pub(crate) struct Half<M> {
     pub(crate) window: Window,
     /// When to retransmit; [`Instant::MAX`] while nothing is unacknowledged.
     pub(crate) deadline: Instant,
-    /// How often the timeout was doubled since the last progress. While it is not zero only the head is sent.
+    /// Number of timeout doublings since the last progress. While it is not zero only the head is sent.
     pub(crate) backoff: u32,
-    /// How many retransmissions went unanswered.
+    /// Number of unanswered retransmissions.
     pub(crate) retries: u32,
     /// When the first of them was sent (`retrans_stamp`).
     pub(crate) retransmits_since: Instant,
@@ -390,7 +390,7 @@ impl<M> Half<M> {
         self.fitting_behind(self.next, self.end())
     }
 
-    /// How many of the segments between `sequence` and `end` fit into the packet of the first.
+    /// Returns how many of the segments between `sequence` and `end` fit into the packet of the first.
     fn fitting_behind(&self, sequence: u32, end: u32) -> u16 {
         let mut from = self.segments.range((sequence - self.una) as usize..(end - self.una) as usize);
         let mut room = from.next().map_or(0, |head| FULL_SEGMENT.saturating_sub(head.bytes));

@@ -68,7 +68,8 @@ pub enum Loss {
         /// Loss in the good state (`1-k`).
         good: Ppm,
     },
-    /// `loss state`: the 4-state Markov chain. State 1 is a good gap, 2 good in a burst, 3 lost in a burst, 4 lost alone.
+    /// `loss state`: the 4-state Markov chain. State 1 is a good gap, 2 good in a burst, 3 lost in a burst, 4 lost
+    /// alone.
     FourState {
         /// From 1 to 3.
         p13: Ppm,
@@ -329,8 +330,8 @@ fn normal(slice: u32) -> i128 {
     i128::from(NORMAL[(slice & 0xff) as usize])
 }
 
-/// The deviation of a Pareto distribution of shape 3 from its mean 3/2, in units of its standard deviation sqrt(3)/2 over
-/// [`NORMAL_ONE`]: the cube root of 1/u, for u in 4,096 equal slices by the upper bits of `draw`.
+/// The deviation of a Pareto distribution of shape 3 from its mean 3/2, in units of its standard deviation sqrt(3)/2
+/// over [`NORMAL_ONE`]: the cube root of 1/u, for u in 4,096 equal slices by the upper bits of `draw`.
 fn pareto(draw: u32) -> i128 {
     let slice = u128::from(draw >> 20);
     // 8,192 / 2 slice + 1 is 1/u; three times 16 bits more give the root 16 binary places.

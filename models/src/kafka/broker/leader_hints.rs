@@ -1,4 +1,5 @@
-//! Names the current leader in Produce and Fetch responses that refuse a partition (`KafkaApis.getCurrentLeader`, KIP-951).
+//! Names the current leader in Produce and Fetch responses that refuse a partition (`KafkaApis.getCurrentLeader`,
+//! KIP-951).
 //!
 //! As in Kafka, the hint is added after the replica manager has produced the response.
 

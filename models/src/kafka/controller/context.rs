@@ -32,7 +32,8 @@ pub(super) enum ReplicaState {
     DeletionIneligible,
 }
 
-/// A partition's state as last read or written, and the epoch of the controller that wrote it (`LeaderIsrAndControllerEpoch`).
+/// A partition's state as last read or written, and the epoch of the controller that wrote it
+/// (`LeaderIsrAndControllerEpoch`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Leadership {
     pub(super) state: LeaderAndIsr,

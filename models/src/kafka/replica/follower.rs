@@ -20,8 +20,8 @@ pub(super) enum AppendFailure {
 }
 
 impl Partition {
-    /// `Partition.makeFollower`. The caller has compared the leader epochs. Returns false if the request's partition epoch is
-    /// older than what is known.
+    /// `Partition.makeFollower`. The caller has compared the leader epochs. Returns false if the request's partition
+    /// epoch is older than what is known.
     pub(super) fn make_follower(
         &mut self,
         ctx: &mut Ctx<'_>,

@@ -31,8 +31,8 @@ pub(super) struct Appended {
 }
 
 impl Partition {
-    /// `Partition.makeLeader`. The caller has compared the leader epochs. Returns false if the request's partition epoch is
-    /// older than what is known.
+    /// `Partition.makeLeader`. The caller has compared the leader epochs. Returns false if the request's partition
+    /// epoch is older than what is known.
     pub(super) fn make_leader(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -265,8 +265,8 @@ impl Partition {
         }
     }
 
-    /// `Partition.maybeExpandIsr`: the follower must have reached the high watermark and the start of the leader's own epoch
-    /// (KAFKA-7128).
+    /// `Partition.maybeExpandIsr`: the follower must have reached the high watermark and the start of the leader's own
+    /// epoch (KAFKA-7128).
     fn maybe_expand_isr(&mut self, ctx: &mut Ctx<'_>, shared: &mut Shared, follower: BrokerId, offset: u64) {
         let IsrState::Committed(isr) = &self.isr else { return };
         let reached_epoch =

@@ -7,8 +7,8 @@ use crate::kafka::protocol::{ErrorCode, RecordBatch};
 use crate::sorted_map::SortedMap;
 use crate::time::{Instant, Span};
 
-/// Batches per producer that are kept to recognise duplicates (`ProducerStateEntry.NUM_BATCHES_TO_RETAIN`): as many as an
-/// idempotent producer may have in flight.
+/// Batches per producer that are kept to recognise duplicates (`ProducerStateEntry.NUM_BATCHES_TO_RETAIN`): as many as
+/// an idempotent producer may have in flight.
 const BATCHES_TO_RETAIN: usize = 5;
 
 /// Sequences wrap after this one (`Integer.MAX_VALUE`).

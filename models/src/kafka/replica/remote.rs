@@ -83,8 +83,8 @@ impl RemoteReplica {
         self.caught_up_at(sessions).is_some_and(|at| now - at <= lag)
     }
 
-    /// Returns whether it may join the ISR (`Partition.isReplicaIsrEligible`): its broker is neither fenced nor shutting
-    /// down (KIP-841), and its last fetch came from the incarnation that is registered now (KIP-903).
+    /// Returns whether it may join the ISR (`Partition.isReplicaIsrEligible`): its broker is neither fenced nor
+    /// shutting down (KIP-841), and its last fetch came from the incarnation that is registered now (KIP-903).
     pub(super) fn is_isr_eligible(&self, cache: &MetadataCache) -> bool {
         cache.may_join_isr(self.id) && self.broker_epoch == cache.broker_epoch(self.id)
     }

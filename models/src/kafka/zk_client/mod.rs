@@ -44,8 +44,8 @@ pub struct ZkReply {
 pub enum ZkAnswer {
     /// Every request of the batch was answered, in the order in which they were submitted.
     Replies(ZkBatch, Vec<ZkReply>),
-    /// The session expired while the batch waited for a connection (`ZooKeeperClientExpiredException`). Requests that had
-    /// been sent may have taken effect.
+    /// The session expired while the batch waited for a connection (`ZooKeeperClientExpiredException`). Requests that
+    /// had been sent may have taken effect.
     SessionExpired(ZkBatch),
     /// The registration ended, with the broker epoch (the znode's czxid) or the reason for a permanent failure.
     Registered(ZkBatch, Result<i64, Arc<str>>),
@@ -55,8 +55,9 @@ pub enum ZkAnswer {
 
 /// The ZooKeeper operations available to the controller.
 pub trait ZkRequests {
-    /// Sends a batch, at most `zookeeper.max.in.flight.requests` at a time (`retryRequestsUntilConnected`). Requests lost
-    /// with a connection are sent again once reconnected, however long that takes. Watches are set by the requests' flags.
+    /// Sends a batch, at most `zookeeper.max.in.flight.requests` at a time (`retryRequestsUntilConnected`). Requests
+    /// lost with a connection are sent again once reconnected, however long that takes. Watches are set by the
+    /// requests' flags.
     fn submit(&mut self, ctx: &mut Ctx<'_>, user: ZkUser, ops: Vec<Op>) -> ZkBatch;
 
     /// Registers the broker under `/brokers/ids` (`CheckedEphemeral`).

@@ -1,5 +1,6 @@
-//! A radix heap (Ahuja, Mehlhorn, Orlin, Tarjan 1990): since time never runs backwards, a key lies in the bucket of the highest
-//! bit in which its time differs from the last one taken out. Keys of one moment are in one bucket, in the order of insertion.
+//! A radix heap (Ahuja, Mehlhorn, Orlin, Tarjan 1990): since time never runs backwards, a key lies in the bucket of the
+//! highest bit in which its time differs from the last one taken out. Keys of one moment are in one bucket, in the
+//! order of insertion.
 
 use std::collections::VecDeque;
 

@@ -195,8 +195,8 @@ fn after_a_one_way_cut_the_side_whose_data_arrived_waits_long_for_its_next_ack()
     assert!(heard_after(1) > 5_000, "{} ms", heard_after(1));
 }
 
-/// Seen with `tcpdump` on election connections of ZooKeeper after a cut of a minute: twelve writes that had waited left as one packet of
-/// 1,326 bytes.
+/// Seen with `tcpdump` on election connections of ZooKeeper after a cut of a minute: twelve writes that had waited left
+/// as one packet of 1,326 bytes.
 #[test]
 fn writes_that_waited_for_the_end_of_a_cut_fill_whole_packets() {
     let packets = |writes: u32| {

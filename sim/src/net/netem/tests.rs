@@ -85,8 +85,8 @@ fn lost_ppm(loss: Loss) -> u64 {
 
 #[test]
 fn correlation_changes_the_rate_of_loss_as_in_the_kernel() {
-    // Per cent: the nominal loss, the correlation, and what a real kernel lost of 40,000 packets, with room for its sampling error
-    // (three standard deviations) and ours.
+    // Per cent: the nominal loss, the correlation, and what a real kernel lost of 40,000 packets, with room for its
+    // sampling error (three standard deviations) and ours.
     for (nominal, correlation, lost) in [
         (10, 25, 15_500..=21_000),
         (30, 25, 227_000..=240_000),
@@ -110,8 +110,8 @@ fn correlation_changes_the_rate_of_loss_as_in_the_kernel() {
 #[test]
 fn bursts_have_the_rates_that_were_measured_in_a_real_kernel() {
     let percent = |n: u32| Ppm(n * 10_000);
-    // `gemodel 5% 20% 100% 0%` lost 150 of 1,000, `gemodel 5% 20% 70%` 13.1 %, `state 5% 80%` 65 of 1,000, `state 50% 50%` 50 %:
-    // the model stands at the stationary rates, which are 20, 14, 5.9 and 50 %.
+    // `gemodel 5% 20% 100% 0%` lost 150 of 1,000, `gemodel 5% 20% 70%` 13.1 %, `state 5% 80%` 65 of 1,000, `state 50%
+    // 50%` 50 %: the model stands at the stationary rates, which are 20, 14, 5.9 and 50 %.
     let gilbert = |bad| Loss::GilbertElliott { p: percent(5), r: percent(20), bad, good: Ppm::NEVER };
     let state = |p13, p31| Loss::FourState { p13, p31, p32: Ppm::NEVER, p23: Ppm::ALWAYS, p14: Ppm::NEVER };
     for (loss, lost) in [

@@ -62,7 +62,8 @@ fn a_follower_that_retention_overtook_begins_where_its_leader_does() {
     }
 }
 
-/// KIP-392: the selector sends a reader to an in-sync replica in its rack; that one serves what it knows to be committed.
+/// KIP-392: the selector sends a reader to an in-sync replica in its rack; that one serves what it knows to be
+/// committed.
 #[test]
 fn a_reader_is_sent_to_the_follower_in_its_rack() {
     let mut cluster = Cluster::led_by_0(|c| c.replica_selector_class = Some(ReplicaSelector::RackAware));

@@ -33,7 +33,7 @@ fn a_deposed_leader_truncates_its_unreplicated_tail_and_takes_the_new_one() {
     cluster.run_ms(600);
     cluster.harness.hold(0, 1);
     cluster.harness.hold(0, 2);
-    cluster.produce(0, Acks::Leader, 3); // Reaches nobody.
+    cluster.produce(0, Acks::Leader, 3); // Not replicated.
     cluster.produce(0, Acks::All, 1);
     cluster.run_ms(10);
     cluster.elect(&[1, 2], 1, 2, &[1, 2]);
@@ -126,7 +126,7 @@ fn a_diverging_fetch_does_not_move_the_high_watermark() {
     cluster.harness.hold(0, 2);
     cluster.produce(0, Acks::Leader, 8); // Up to offset 10, in epoch 1.
     cluster.elect(&[1], 1, 2, &ALL);
-    cluster.produce(1, Acks::Leader, 3); // Up to offset 5, in epoch 2; nobody else follows.
+    cluster.produce(1, Acks::Leader, 3); // Up to offset 5, in epoch 2; not replicated.
     cluster.elect(&[0], 1, 2, &ALL);
     // Send the old leader's fetch from offset 10 by hand: it gets a diverging epoch and is not counted.
     let fetch = FetchPartition {
@@ -160,7 +160,7 @@ fn a_late_divergence_does_not_truncate_a_leaders_log() {
         cluster.run_ms(600);
         cluster.harness.hold(0, 1);
         cluster.harness.hold(1, 2);
-        cluster.produce(1, Acks::Leader, 2); // Reaches nobody.
+        cluster.produce(1, Acks::Leader, 2); // Not replicated.
         cluster.harness.release(0, 1);
         cluster.elect(&[0, 1], 0, 2, &ALL);
         let asked = |cluster: &Cluster| {

@@ -21,7 +21,7 @@ fn idle_partitions_cost_nothing_and_a_busy_one_costs_itself() {
     let mut cluster = Cluster::new(|_| {});
     let ids: Vec<_> = (0..300).map(|partition| TopicPartition { topic: Topic(0), partition }).collect();
     cluster.elect_all(&ALL, &ids, 0, 1, &ALL);
-    cluster.run_ms(1_200); // The session is open and everybody knows everything.
+    cluster.run_ms(1_200); // The session is open and all replicas are up to date.
     let sizes =
         |cluster: &mut Cluster, broker: u16| std::mem::take(&mut cluster.harness.process_mut(broker).fetch_sizes);
     let opening = sizes(&mut cluster, 1);

@@ -1,7 +1,8 @@
 //! Failed log directories in KRaft mode (KIP-858): heartbeats report them until the broker restarts.
 //!
-//! Kafka tells the controller each replica's directory in advance (AssignReplicasToDirs) and later only names the failed
-//! directory. Here the heartbeat names the replicas, which differs only for a replica created within the last 500 ms.
+//! Kafka tells the controller each replica's directory in advance (AssignReplicasToDirs) and later only names the
+//! failed directory. Here the heartbeat names the replicas, which differs only for a replica created within the last
+//! 500 ms.
 
 use std::collections::BTreeSet;
 

@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::id::BrokerId;
 use crate::random::Random;
 
-/// Spreads `partitions` times `factor` replicas over `brokers` (in rising order of id), leaders round robin from a random
-/// start, the other replicas at a distance that grows with each round. If every broker has a rack, the replicas of a
-/// partition are spread over the racks as well. `None` if only some brokers have one (`AdminOperationException`).
+/// Spreads `partitions` times `factor` replicas over `brokers` (in rising order of id), leaders round robin from a
+/// random start, the other replicas at a distance that grows with each round. If every broker has a rack, the replicas
+/// of a partition are spread over the racks as well. `None` if only some brokers have one (`AdminOperationException`).
 ///
 /// # Panics
 /// If `factor` is zero or larger than the number of brokers.

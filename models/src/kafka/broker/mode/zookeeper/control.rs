@@ -1,4 +1,5 @@
-//! The controller's requests: LeaderAndIsr, UpdateMetadata and StopReplica, fenced by broker epoch and controller epoch.
+//! The controller's requests: LeaderAndIsr, UpdateMetadata and StopReplica, fenced by broker epoch and controller
+//! epoch.
 
 use super::ZooKeeperMode;
 use crate::defect::Defect;
