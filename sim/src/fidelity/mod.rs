@@ -1,11 +1,11 @@
-//! Agreement with real systems: measured runs of them, the same rigs simulated, and a verdict on each metric.
+//! Validation against real clusters: simulates the rigs of measured runs and compares each metric.
 //!
-//! [`lab`] reads what was measured. [`rig`] builds each run's rig as an ordinary scenario, from the settings that the run
-//! recorded and from nothing else; [`simulate`] runs it. Both sides are told as a [`story::Story`], of which [`metrics`] takes
-//! the same measures, and [`compare`] says whether they agree, [`chance`] whether what does not is more than so few
-//! measured runs explain, and [`outcome`] whether the models pass; [`report`] prints the tables.
+//! [`lab`] reads the measurements. [`rig`] builds each run's rig as an ordinary scenario, using only the settings that
+//! the run recorded, and [`simulate`] runs it. Both sides are summarised as a [`story::Story`], from which [`metrics`]
+//! computes the same metrics. [`compare`] tests whether they agree, [`chance`] whether the small number of measured
+//! runs explains the disagreements, and [`outcome`] whether the models pass; [`report`] prints the tables.
 //!
-//! Absent by design: any rule that asks which case it is.
+//! By design, no rule depends on which case is being compared.
 
 pub mod chance;
 pub mod compare;
@@ -22,5 +22,5 @@ pub mod simulate;
 pub mod story;
 pub mod suite;
 
-/// What was measured of ZooKeeper 3.8.0, condensed to what the metrics need; the format is that of the raw measurements.
+/// Measurements of ZooKeeper 3.8.0, in the raw format but reduced to what the metrics need.
 pub const ZOOKEEPER_3_8_0: &str = include_str!("../../data/zookeeper-3.8.0.jsonl");

@@ -1,11 +1,11 @@
-//! The table of agreement, for people.
+//! The comparison tables as text.
 
 use std::fmt::Write as _;
 
 use super::chance::{Chance, unlikely};
 use super::compare::CaseReport;
 
-/// The table of one case.
+/// Formats the table of one case.
 pub fn case(report: &CaseReport) -> String {
     let mut out = String::new();
     let _ = writeln!(out, "\n{} ({} measured, {} simulated)", report.case, report.real_runs, report.simulated_runs);
@@ -19,7 +19,7 @@ pub fn case(report: &CaseReport) -> String {
     out
 }
 
-/// The totals below the tables, next to those that chance alone would give.
+/// Formats the totals below the tables, with the baseline expected from chance alone.
 pub fn verdict(reports: &[CaseReport], chance: Option<&Chance>) -> String {
     let all = reports.iter().flat_map(|report| &report.findings);
     let agreeing = all.clone().filter(|finding| finding.agree).count();

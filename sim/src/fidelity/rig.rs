@@ -1,7 +1,9 @@
-//! The rig of a measured run as a scenario: an ensemble over two sites, one client host at each with two sessions.
+//! Builds a scenario from the test rig of a measured ZooKeeper run: an ensemble across two sites, each with one client
+//! host that runs two sessions.
 //!
-//! Every setting comes from what the run recorded, where it did the state at the beginning of the fault too: in which order each
-//! session's client had shuffled its servers, and how far the leader was in its tick. What the rig itself was, whatever the run, stands in the constants below.
+//! Every setting comes from the run's record. So does the state at the start of the fault, where it was recorded: the
+//! order in which each client had shuffled its servers, and the phase of the leader's tick. Properties of the rig that
+//! all runs share are the constants below.
 
 use models::id::{ClusterId, HostId, Sid};
 use models::time::Span;
@@ -21,15 +23,15 @@ use scenarios::workload::{ClientGroup, SessionConfig, Workload};
 
 use super::lab::LabRun;
 
-/// From the start until faults begin: all servers and clients are up after 12 s, and write for some seconds more.
+/// Time from the start until faults begin. All servers and clients are up after 12 s, and write for a few more seconds.
 const WARM_UP: Span = Span::from_secs(20);
 /// The intended leader is started first; the others this much later.
 pub(super) const HEAD_START: Span = Span::from_secs(4);
-/// Time of a start until the process runs: a JVM that loads on a shared machine.
+/// Range of process startup times: a JVM loading on a shared machine.
 pub(super) const START_UP: (Span, Span) = (Span::from_ms(1_000), Span::from_ms(3_000));
-/// One way between two network namespaces on one machine.
+/// One-way latency between two network namespaces on one machine.
 pub(super) const BRIDGE: Span = Span::from_us(50);
-/// Data lay on tmpfs.
+/// The rig kept its data on tmpfs.
 pub(super) const RAM_DISK: Disk = Disk {
     fsync: Span::from_us(20),
     fsync_jitter: Span::from_us(10),
@@ -38,17 +40,19 @@ pub(super) const RAM_DISK: Disk = Disk {
     capacity: 100_000_000_000,
     block: 4_096,
 };
-/// When the machine that measured was booted, by its wall clock, up to whole [`UPTIME_PERIOD`]s. All of its runs fall into 37
-/// minutes. Two things show it: every expiry of every run came 398 ms past a multiple of 2,000 ms, since ZooKeeper's expiry buckets
-/// are multiples of a tick; and what a retransmission brought after a heal came 238 ms past a multiple of 256 ms or soon after,
-/// 1,006 past one of 2,048 ms if the timer before had been long enough, since those are the buckets of the kernel's timer wheel.
+/// Boot time of the lab machine on its wall clock, modulo [`UPTIME_PERIOD`]. All runs fall within 37 minutes. It is
+/// inferred from two observations. Every session expired 398 ms past a multiple of 2,000 ms, because ZooKeeper's expiry
+/// buckets are multiples of a tick. And retransmissions after a heal arrived at or just after 238 ms past a multiple of
+/// 256 ms (1,006 ms past a multiple of 2,048 ms for long timers), because those are the buckets of the kernel's timer
+/// wheel.
 const BOOTED: Span = Span::from_ms(16_398);
-/// Both periods of [`BOOTED`] together.
+/// The least common multiple of the periods described at [`BOOTED`].
 const UPTIME_PERIOD: Span = Span::from_ms(256_000);
-/// Several ensembles shared two cores. Waits of 4 ms in the mean and of 50 once in a few hundred fit the measured pauses between
-/// a client's writes, elections, and the 13 ms between two followers of one leader that lose it together.
+/// Several ensembles shared two cores. Waits with a mean of 4 ms, and 50 ms once in a few hundred, fit the measured
+/// pauses between a client's writes, the elections, and the 13 ms between two followers that lose their leader
+/// together.
 const THREAD_DELAY: Span = Span::from_ms(128);
-/// The word of cases in which every look-up of a name timed out.
+/// The part of a case name that marks runs in which every DNS lookup timed out.
 const DNS_BLACKHOLE: &str = "dns-blackhole";
 /// The kernel settings that cases may name.
 const SYSCTLS: [&str; 5] =
@@ -56,13 +60,13 @@ const SYSCTLS: [&str; 5] =
 /// The sites' names in measured runs.
 const SITES: [&str; 2] = ["A", "B"];
 
-/// The rig of `run` as a scenario in which the fault begins `at` after the warm-up.
+/// Builds the scenario for `run`, with the fault beginning `at` after the warm-up.
 ///
 /// # Errors
-/// What the run did cannot be expressed.
+/// The run cannot be expressed as a scenario.
 pub fn scenario(run: &LabRun, at: Span) -> Result<Scenario, String> {
     if run.case.split('/').any(|word| word == DNS_BLACKHOLE) {
-        return Err(format!("{DNS_BLACKHOLE}: look-ups of names that time out are not modelled"));
+        return Err(format!("{DNS_BLACKHOLE}: DNS lookups that time out are not modelled"));
     }
     let config = config(run)?;
     let duration = Span::from_us((run.duration_ms().max(0.0) * 1_000.0) as u64);
@@ -125,7 +129,8 @@ fn config(run: &LabRun) -> Result<ZooKeeperConfig, String> {
     };
     for line in &run.conf.extra {
         let option = line.trim_start_matches("-D");
-        let (name, value) = option.split_once('=').ok_or_else(|| format!("`{line}` is no option"))?;
+        let (name, value) =
+            option.split_once('=').ok_or_else(|| format!("`{line}` is not a setting; expected NAME=VALUE"))?;
         config.set(name.trim(), value).map_err(|error| error.to_string())?;
     }
     Ok(config)
@@ -135,7 +140,7 @@ fn site(name: &str) -> SiteId {
     SiteId(u16::from(name != SITES[0]))
 }
 
-/// What the machine's monotonic clock showed at the start of the run, up to whole periods, if the fault begins at `fault`.
+/// Returns the machine's monotonic clock at the start of the run, modulo the period, if the fault begins at `fault`.
 fn uptime(run: &LabRun, fault: Span) -> Span {
     let period = UPTIME_PERIOD.as_ns();
     let measured = ((run.fault_at_ms() * 1e6) as u64 % period + period - BOOTED.as_ns()) % period;
@@ -169,7 +174,7 @@ fn topology(run: &LabRun, uptime: Span, tcp: Option<Tcp>) -> Topology {
     }
 }
 
-/// The servers in the order in which they were tried, and whether that is left to chance. Those never tried come last.
+/// Returns the servers in the order they were tried, with those never tried last, and whether to shuffle them instead.
 fn ordered(servers: Vec<Sid>, tried: &[u8]) -> (Vec<Sid>, bool) {
     let mut order: Vec<Sid> = tried.iter().map(|sid| Sid(*sid)).filter(|sid| servers.contains(sid)).collect();
     let shuffle = order.is_empty();
@@ -229,13 +234,13 @@ fn fault(run: &LabRun, leader: Sid) -> Result<Fault, String> {
     })
 }
 
-/// The settings of the servers' kernels: the words `key=value` of the case, under the names of sysctl. Clients keep the
-/// defaults, as they did where it was measured.
+/// Returns the servers' kernel settings, from the `key=value` parts of the case name, which use sysctl names. Clients
+/// keep the defaults, as they did in the lab.
 fn tcp(run: &LabRun) -> Result<Option<Tcp>, String> {
     let mut tcp = Tcp::default();
     for word in run.case.split('/') {
         let Some((name, value)) = word.split_once('=').filter(|(name, _)| name.starts_with("tcp_")) else { continue };
-        let number: u32 = value.parse().map_err(|_| format!("`{word}`: the kernel setting is no whole number"))?;
+        let number: u32 = value.parse().map_err(|_| format!("`{word}`: the kernel setting must be a whole number"))?;
         match name {
             "tcp_retries2" => tcp.retries2 = number,
             "tcp_syn_retries" => tcp.syn_retries = number,

@@ -1,4 +1,4 @@
-//! Runs a rig and tells its story.
+//! Simulates the rig of a measured ZooKeeper run and records its events.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,16 +20,16 @@ use super::rig;
 use super::story::{Role, SessionStory, Side, Story};
 use crate::run::{Finished, Run};
 
-/// How long after the heal all must be well again: what the measured runs were given.
+/// Time allowed for recovery after the fault ends, as in the measured runs.
 const PATIENCE: Span = Span::from_secs(155);
-/// What the measured runs went on for afterwards.
+/// Time for which the measured runs continued after recovery.
 const AFTERWARDS: Span = Span::from_secs(5);
-/// A client that has done a write within this time writes.
+/// A client counts as writing if it issued a successful write within this time.
 const LATELY: Span = Span::from_ms(1_500);
 
-/// The rig of a measured run. The fault begins at the measured point of the leader's tick, where that was recorded, else at an
-/// arbitrary one. When the leader begins to serve depends on the seed, so the warm-up is run to learn it: it is the same
-/// whatever comes later.
+/// Returns the scenario for a measured run. The fault begins at the measured phase of the leader's tick if that was
+/// recorded, and at an arbitrary one otherwise. The time at which the leader starts serving depends on the seed but not
+/// on later faults, so the warm-up is run first to find it.
 ///
 /// # Errors
 /// The rig cannot be expressed.
@@ -52,16 +52,18 @@ pub fn scenario(run: &LabRun, seed: u64) -> Result<Scenario, String> {
     rig::scenario(run, Span::from_ns((ahead + tick.as_ns() - now) % tick.as_ns()))
 }
 
-/// A point of a tick: evenly over the seeds, in an order without pattern (multiples of the golden ratio modulo one).
+/// Returns a phase within `tick`, spread evenly and without pattern over the seeds (multiples of the golden ratio
+/// modulo one).
 pub(super) fn arbitrary(tick: Span, seed: u64) -> Span {
     const GOLDEN: u64 = 618_034;
     tick.scaled(seed * GOLDEN % 1_000_000, 1_000_000)
 }
 
-/// Runs the rig of a measured run, and tells what happened.
+/// Simulates the rig of a measured run and returns the summary of its events.
 ///
 /// # Errors
-/// The rig cannot be expressed, the intended server did not lead when the fault began, or a law was broken.
+/// The rig cannot be expressed, the intended server was not the leader when the fault began, or an invariant was
+/// violated.
 pub fn story(run: &LabRun, seed: u64) -> Result<Story, String> {
     let scenario = scenario(run, seed)?;
     let schedule = Schedule::draw(&scenario, seed);
@@ -70,7 +72,7 @@ pub fn story(run: &LabRun, seed: u64) -> Result<Story, String> {
     let mut recorder = Recorder::new(&scenario, &deployment, run);
     let finished = watch(Run::new(scenario, seed, &schedule), &mut recorder);
     if recorder.leader_at_fault != Some(recorder.story.leader) {
-        return Err("another server than the intended one led when the fault began".to_owned());
+        return Err("the intended server was not the leader when the fault began".to_owned());
     }
     match unexpected(&finished, defects) {
         Some(what) => Err(what),
@@ -78,16 +80,16 @@ pub fn story(run: &LabRun, seed: u64) -> Result<Story, String> {
     }
 }
 
-/// Notes what happens in a run, and says when it has seen enough.
+/// Records the events of a run and decides when it can end.
 pub(super) trait Record {
-    /// Takes an observation.
+    /// Records an observation.
     fn observe(&mut self, seen: &Observed);
 
-    /// Whether the run can end: all has been well for long enough, or has not become so in time.
+    /// Returns whether the run can end: the system has been healthy for long enough, or failed to recover in time.
     fn is_over(&mut self, now: Instant) -> bool;
 }
 
-/// Runs until the recorder has seen enough.
+/// Runs until the recorder ends the run.
 pub(super) fn watch(run: Run, recorder: &mut impl Record) -> Finished {
     let recorder = RefCell::new(recorder);
     run.finish(&mut |seen: &Observed| recorder.borrow_mut().observe(seen), &mut |checkpoint| {
@@ -96,28 +98,28 @@ pub(super) fn watch(run: Run, recorder: &mut impl Record) -> Finished {
     })
 }
 
-/// The first broken law that speaks against the models, if one does.
+/// Returns the first invariant violation that indicates an error in the models, if any.
 pub(super) fn unexpected(finished: &Finished, defects: Defects) -> Option<String> {
-    // Another one may have been broken before.
+    // An expected violation may have come first.
     let broken = finished.judgement.broken().filter(|(law, _)| !is_expected(law, defects));
     let (law, violation) = broken.min_by_key(|(_, violation)| violation.at)?;
-    Some(format!("{law} is broken: {}", violation.what))
+    Some(format!("invariant {law} was violated: {}", violation.what))
 }
 
-/// Whether that a law is broken says nothing against the models: that writes come back is what is measured here, and some laws
-/// fall with a defect that the measured release has.
+/// Returns whether a violation is expected: liveness is what is being measured here, and the known bugs of the measured
+/// version violate some other invariants.
 fn is_expected(law: &str, defects: Defects) -> bool {
     law.starts_with("L-") || defects.iter().any(|defect| defect.facts().laws.contains(&law))
 }
 
-/// Makes a story of observations.
+/// Builds a run's summary from its observations.
 struct Recorder {
     fault: Instant,
     heal: Instant,
-    /// When the lab would have noted the heal.
+    /// The time at which the lab would have recorded the end of the fault.
     heal_recorded: Instant,
     kills: bool,
-    /// The position of each server, by process.
+    /// The index of each server, by process.
     servers: BTreeMap<ProcessId, usize>,
     clients: BTreeMap<ProcessId, Client>,
     serving: Vec<Option<ZkRole>>,
@@ -129,12 +131,12 @@ struct Recorder {
     story: Story,
 }
 
-/// An application and what it met.
+/// A client application and its results.
 struct Client {
     name: Arc<str>,
     side: Side,
     last_ok: Option<Instant>,
-    /// When the last write that was done had been issued.
+    /// Time at which the last successful write was issued.
     last_began: Instant,
     acknowledged: Vec<u64>,
     unknown: Vec<u64>,
@@ -283,7 +285,7 @@ impl Client {
         }
     }
 
-    /// What it met, given what the ensemble holds. An ensemble that does not serve cannot be asked.
+    /// Returns the client's results, given the committed paths. An ensemble that did not recover cannot be queried.
     fn finish(mut self, committed: &BTreeSet<Arc<str>>, recovered: bool) -> (Side, SessionStory) {
         let holds = |number: &&u64| committed.contains(&write_path(&self.name, **number));
         self.session.unknown = self.unknown.len() as u64;
@@ -296,7 +298,8 @@ impl Client {
     }
 }
 
-/// What the lab would have logged: a leader says that it was elected and that it serves, not what lies between.
+/// Returns the role that the lab would have logged. A leader logs its election and the start of serving, but nothing in
+/// between.
 fn told(role: ZkRole) -> Option<Role> {
     match role {
         ZkRole::Looking => Some(Role::Looking),
@@ -312,7 +315,7 @@ pub(super) fn ms(span: Span) -> f64 {
 }
 
 #[test]
-fn only_what_falls_with_a_defect_of_the_release_is_no_error() {
+fn only_violations_explained_by_a_known_bug_of_the_release_are_expected() {
     let retained = Defects::NONE.with(models::defect::Defect::SyncThreadSurvivesShutdown);
     assert!(is_expected("Z-HONEST-ZXID", retained) && !is_expected("Z-HONEST-ZXID", Defects::NONE));
     assert!(!is_expected("Z-COMMITTED-MONOTONIC", retained));

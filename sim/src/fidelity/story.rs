@@ -1,5 +1,5 @@
-//! What happened in a run, measured or simulated, in the terms that metrics are taken in. Times are milliseconds after the
-//! beginning of the fault.
+//! The events of a measured or simulated ZooKeeper run, from which metrics are computed. Times are milliseconds after
+//! the start of the fault.
 
 use std::collections::BTreeMap;
 
@@ -8,67 +8,67 @@ use std::collections::BTreeMap;
 pub enum Role {
     /// It looks for a leader.
     Looking,
-    /// It was elected; nobody has acknowledged it yet.
+    /// It was elected, but no follower has acknowledged it yet.
     Elected,
     /// It leads and serves.
     Leading,
     /// It follows and serves.
     Following,
-    /// It does not run.
+    /// It is down.
     Down,
 }
 
-/// Which of a run's sessions: where its client stands, and whom it knows.
+/// Identifies a run's session by its client's site and server list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Side {
-    /// Not at the site where the leader was when the fault began.
+    /// Whether the client is at a different site than the leader was when the fault began.
     pub far: bool,
-    /// It knows its own site's servers only.
+    /// Whether the client knows only its own site's servers.
     pub local: bool,
 }
 
-/// What a session's application met.
+/// The results of one session's application.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct SessionStory {
-    /// The first acknowledged write after the moment recorded for the heal, ms after that moment.
+    /// The first acknowledged write after the recorded end of the fault, ms after that time.
     pub first_contact: Option<f64>,
     /// The longest time between two acknowledged writes, ms.
     pub longest_gap: Option<f64>,
     /// The first loss of its connection.
     pub disconnected: Option<f64>,
-    /// Sessions that it was told had expired.
+    /// Number of session expirations reported to it.
     pub expired: u64,
-    /// Writes of unknown outcome.
+    /// Number of indeterminate writes.
     pub unknown: u64,
-    /// Of those, found in the healed ensemble; unknown where that could not be asked.
+    /// Indeterminate writes found in the recovered ensemble; `None` if it could not be queried.
     pub unknown_applied: Option<u64>,
-    /// Acknowledged writes that the healed ensemble lacks.
+    /// Acknowledged writes missing from the recovered ensemble.
     pub lost: Option<u64>,
 }
 
-/// See the module.
+/// The summary of a measured or simulated ZooKeeper run.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Story {
-    /// Per server whether it stands at another site than the leader did.
+    /// For each server, whether it is at a different site than the original leader.
     pub far: Vec<bool>,
-    /// Which server led when the fault began.
+    /// Index of the leader when the fault began.
     pub leader: usize,
-    /// When the fault ended.
+    /// End of the fault.
     pub heal: f64,
-    /// Whether the fault was that the leader stood still.
+    /// Whether the fault paused the leader.
     pub paused: bool,
-    /// Whether the ensemble served everybody again within the time allowed.
+    /// Whether the ensemble served all clients again within the time allowed.
     pub recovered: bool,
     /// Roles that servers took after the fault began, in order of time.
     pub roles: Vec<(f64, usize, Role)>,
-    /// When leaders let a session expire. A leader without a quorum does so too, and cannot commit it.
+    /// Times at which leaders expired a session. A leader without a quorum does so too, but cannot commit it.
     pub expiring: Vec<f64>,
-    /// What the applications met.
+    /// The results of each client application.
     pub sessions: BTreeMap<Side, SessionStory>,
 }
 
 impl Side {
-    /// The words of it.
+    /// Returns the client's name in reports.
     pub fn name(self) -> String {
         let place = if self.far { "far-side" } else { "leader-side" };
         format!("{place} client ({})", if self.local { "local" } else { "all" })

@@ -13,38 +13,38 @@ use super::metrics::{self, Measures};
 use super::mirror::{self, lab::MirrorRun};
 use super::simulate;
 
-/// What was measured.
+/// The kind of system that was measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum System {
     /// A ZooKeeper ensemble alone.
     ZooKeeper,
     /// Brokers with their ensemble.
     Kafka,
-    /// A mirror between two clusters.
+    /// MirrorMaker 2 between two clusters.
     MirrorMaker,
-    /// Brokers with controllers in place of ZooKeeper.
+    /// Brokers with KRaft controllers.
     Kraft,
 }
 
 /// A measured run.
 #[derive(Clone, Debug)]
 pub enum MeasuredRun {
-    /// Of an ensemble alone.
+    /// A run of a ZooKeeper ensemble alone.
     ZooKeeper(Box<LabRun>),
-    /// Of brokers.
+    /// A run of Kafka in ZooKeeper mode.
     Kafka(Box<KafkaRun>),
-    /// Of a mirror.
+    /// A run of MirrorMaker 2.
     MirrorMaker(Box<MirrorRun>),
-    /// Of brokers in KRaft mode.
+    /// A run of Kafka in KRaft mode.
     Kraft(Box<KraftRun>),
 }
 
-/// The measured runs by case, and what was passed over.
+/// The measured runs by case, and the lines that were skipped.
 #[derive(Clone, Debug, Default)]
 pub struct Suite {
     /// Runs by system and case.
     pub cases: BTreeMap<(System, String), Vec<MeasuredRun>>,
-    /// Lines that are no complete run, with the reason.
+    /// Lines that are not a complete run, with the reason.
     pub skipped: Vec<String>,
 }
 
@@ -54,7 +54,7 @@ struct Schema {
 }
 
 impl Suite {
-    /// Everything that is built in.
+    /// Returns all built-in measurements.
     pub fn built_in() -> Self {
         let mut suite = Self::default();
         for text in [super::ZOOKEEPER_3_8_0, kafka::KAFKA_3_6_2, mirror::MIRROR_MAKER_3_6_2, kraft::KRAFT_4_1_1] {
@@ -65,19 +65,19 @@ impl Suite {
         suite
     }
 
-    /// Reads a file of observations. Lines that are no complete run are passed over.
+    /// Reads a file of measurements, skipping lines that are not a complete run.
     pub fn read(text: &str) -> Self {
         let schema = |line: &str| serde_json::from_str(line).map_or_else(|_| String::new(), |Schema { schema }| schema);
         let schemas: Vec<String> = text.lines().map(schema).collect();
         let mirrors: Vec<MirrorRun> = text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
-        // What is given may be a part of what was measured.
+        // The input may be a subset of the built-in runs, which then supply the earlier faults.
         let krafts = if schemas.iter().any(|schema| schema == kraft::lab::SCHEMA) {
             text.lines().chain(kraft::KRAFT_4_1_1.lines()).filter_map(|line| serde_json::from_str(line).ok()).collect()
         } else {
             Vec::new()
         };
         let mut suite = Self::default();
-        // A line of another system is an empty one, so that lines keep their numbers.
+        // Blank out the lines of other systems, so that line numbers are preserved.
         let of_others = [kafka::lab::SCHEMA, mirror::lab::SCHEMA, kraft::lab::SCHEMA];
         let lines = text.lines().zip(&schemas);
         let own = lines.clone().map(|(line, schema)| if of_others.contains(&schema.as_str()) { "" } else { line });
@@ -114,7 +114,7 @@ impl Suite {
 }
 
 impl MeasuredRun {
-    /// The measures of what was measured.
+    /// Returns the measured metrics.
     pub fn measures(&self) -> Measures {
         match self {
             Self::ZooKeeper(run) => metrics::measure(&run.story()),
@@ -124,10 +124,10 @@ impl MeasuredRun {
         }
     }
 
-    /// Its rig as a scenario.
+    /// Returns its rig as a scenario.
     ///
     /// # Errors
-    /// What the run did cannot be expressed.
+    /// The run cannot be expressed as a scenario.
     pub fn scenario(&self, seed: u64) -> Result<Scenario, String> {
         match self {
             Self::ZooKeeper(run) => simulate::scenario(run, seed),
@@ -137,10 +137,11 @@ impl MeasuredRun {
         }
     }
 
-    /// Runs its rig, and takes the measures.
+    /// Simulates its rig and computes the metrics.
     ///
     /// # Errors
-    /// The rig cannot be expressed, was not as recorded when the fault began, or a law was broken.
+    /// The rig cannot be expressed, its state at the start of the fault differed from the record, or an invariant was
+    /// violated.
     pub fn simulate(&self, seed: u64) -> Result<Measures, String> {
         match self {
             Self::ZooKeeper(run) => simulate::story(run, seed).map(|story| metrics::measure(&story)),

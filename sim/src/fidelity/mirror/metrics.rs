@@ -1,37 +1,37 @@
-//! The measures that are taken of a run of MirrorMaker.
+//! The metrics computed from a MirrorMaker run.
 
-/// What is measured. What did not happen is missing.
+/// A metric of a MirrorMaker run. It is absent if the event did not happen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Metric {
-    /// Acknowledged records that the target does not have, the median.
+    /// Median number of acknowledged records that the target does not have yet.
     Lag,
-    /// From a record's acknowledgement to its copy, the median, ms.
+    /// Median time from a record's acknowledgement on the source to its replication, ms.
     Latency,
     /// The lag when the fault ends.
     BehindAtHeal,
-    /// The last copy before the end of a fault that does not stop the mirror at once, ms after the fault.
+    /// The last record mirrored during a fault that does not stop the flow immediately, ms after the fault.
     LastCopy,
-    /// The first copy, ms after the heal.
+    /// The first record mirrored, ms after the heal.
     FirstCopy,
-    /// The worker drops its tasks, since it has lost its group, ms after the fault.
+    /// The worker drops its tasks after losing its group, ms after the fault.
     TasksDropped,
-    /// It is back in its group, ms after the heal.
+    /// The worker rejoins its group, ms after the heal.
     Rejoined,
-    /// It is given tasks, ms after the heal.
+    /// The worker is assigned tasks, ms after the heal.
     TasksGiven,
-    /// Records that were copied twice although the worker kept its tasks.
+    /// Duplicates on the target although the worker kept its tasks.
     Duplicates,
-    /// Records that a task copied again that began anew.
+    /// Duplicates written by a restarted task.
     CopiedAgain,
-    /// Acknowledged records that were nowhere but at the lost site.
+    /// Acknowledged records that existed only at the lost site.
     Lost,
-    /// What a group that fails over reads again, ms of records.
+    /// Records that a group re-reads after a failover, in ms of traffic.
     ReadAgain,
-    /// The same if it goes on at its newest checkpoint.
+    /// The same if the group resumes from its newest checkpoint.
     ReadAgainByCheckpoint,
 }
 
-/// Which metric stands under which name in the `metrics` of a measured run, and how many ms, or records, its unit is.
+/// Maps the keys in a measured run's `metrics` to metrics, with the factor that converts each to ms or records.
 pub const NAMES: [(&str, Metric, f64); 13] = [
     ("delta_p50", Metric::Lag, 1.0),
     ("latency_ms_p50", Metric::Latency, 1.0),
@@ -49,7 +49,7 @@ pub const NAMES: [(&str, Metric, f64); 13] = [
 ];
 
 impl Metric {
-    /// Its words.
+    /// Returns the metric's name in reports.
     pub fn name(self) -> &'static str {
         match self {
             Self::Lag => "lag, median (records)",
@@ -68,14 +68,14 @@ impl Metric {
         }
     }
 
-    /// Whether it counts things; the others are times.
+    /// Returns whether it is a count rather than a time.
     pub fn is_count(self) -> bool {
         matches!(self, Self::Lag | Self::BehindAtHeal | Self::Duplicates | Self::CopiedAgain | Self::Lost)
     }
 
-    /// Counts that differ by less say nothing, in records of which there were 200 a second: records took up to 0.18 s, in the
-    /// median of a run on the lab's busy machine, and the clients of a new task two seconds, while the minute runs after which its
-    /// positions are stored.
+    /// Returns the smallest meaningful difference in records, at 200 records per second. On the loaded lab machine a
+    /// run's median record latency was up to 0.18 s, and a new task's clients took two seconds to start, during which
+    /// its one-minute offset flush interval was already running.
     pub fn grain(self) -> f64 {
         match self {
             Self::Lag | Self::BehindAtHeal | Self::Lost => 36.0,
@@ -84,8 +84,9 @@ impl Metric {
         }
     }
 
-    /// Whether the lab's load made it late, so that the least value counts and not the median. What ends a cut is a retransmission, and the
-    /// time to the next one doubles from a round trip on that was longer on the busy machine.
+    /// Returns whether load on the lab machine delayed it, so that the minimum is used instead of the median. Traffic
+    /// resumes after a partition with a TCP retransmission, whose backoff doubles from a round-trip time that was
+    /// longer on the loaded machine.
     pub fn may_be_late(self) -> bool {
         matches!(self, Self::Lag | Self::Latency | Self::FirstCopy | Self::Rejoined)
     }

@@ -1,10 +1,11 @@
-//! Agreement with real MirrorMaker 2: a cluster of one broker on each of two sites and a mirror between them, measured and simulated.
-//! [`lab`] reads a run, [`rig`] builds its scenario, [`simulate`] runs it and takes the same [`metrics`].
+//! Validation against real MirrorMaker 2: a single-broker cluster at each of two sites, with one flow between them.
+//! [`lab`] reads a measured run, [`rig`] builds its scenario, and [`simulate`] runs it and computes the same
+//! [`metrics`].
 
 pub mod lab;
 pub mod metrics;
 pub mod rig;
 pub mod simulate;
 
-/// What was measured of MirrorMaker 2 of Kafka 3.6.2, condensed to what the metrics need; the format is that of the raw measurements.
+/// Measurements of MirrorMaker 2 from Kafka 3.6.2, in the raw format but reduced to what the metrics need.
 pub const MIRROR_MAKER_3_6_2: &str = include_str!("../../../data/mirror-maker-3.6.2.jsonl");

@@ -1,4 +1,4 @@
-//! The rig of a measured run of MirrorMaker as a scenario.
+//! Builds a scenario from the test rig of a measured MirrorMaker run.
 
 use models::id::BrokerId;
 use models::kafka::release::KafkaRelease;
@@ -15,27 +15,30 @@ use scenarios::topology::{SiteId, Topology};
 use super::lab::MirrorRun;
 use crate::fidelity::rig::RAM_DISK;
 
-/// What all runs share.
+/// The scenario template shared by all runs.
 const RIG: &str = include_str!("rig.yaml");
-/// The line's queue, ms of its rate; what does not fit is dropped.
+/// The link's queue length, in ms at its rate. Packets that do not fit are dropped.
 const QUEUE_MS: u64 = 200;
 /// Bytes of a full packet.
 const PACKET: u64 = 1_500;
-/// How long runs are watched after the end of a fault: longer than Connect keeps tasks for a worker that has gone, and than a mirror
-/// takes to catch up.
+/// Time for which runs are observed after the end of a fault. It exceeds both Connect's delay for a departed worker's
+/// tasks and the time a flow takes to catch up.
 pub const WATCHED: Span = Span::from_secs(420);
 
-/// The rig of `run` as a scenario in which the fault begins `at` after the warm-up.
+/// Builds the scenario for `run`, with the fault beginning `at` after the warm-up.
 ///
 /// # Errors
-/// What the run did cannot be expressed.
+/// The run cannot be expressed as a scenario.
 pub fn scenario(run: &MirrorRun, at: Span) -> Result<Scenario, String> {
     let text = |errors: Vec<scenarios::ScenarioError>| errors.first().map_or_else(String::new, ToString::to_string);
     let mut scenario = Scenario::parse("rig.yaml", RIG).map_err(text)?;
     scenario.description = format!("The rig of the measured case {}.", run.case);
     let release = KafkaRelease::parse(&run.versions.kafka).map_err(|known| format!("`versions`: expected {known}"))?;
     if release.to_string() != scenario.cluster.kafka.version {
-        return Err(format!("`versions`: Kafka {release}; the rig is one of {}", scenario.cluster.kafka.version));
+        return Err(format!(
+            "`versions`: Kafka {release} is not supported; the rig uses {}",
+            scenario.cluster.kafka.version
+        ));
     }
     scenario.topology.hosts.iter_mut().for_each(|host| host.disk = RAM_DISK);
     let delay = Span::from_us((run.params.delay_ms_one_way.max(0.0) * 1_000.0) as u64);
@@ -74,7 +77,7 @@ fn host(topology: &Topology, name: &str) -> Result<models::id::HostId, String> {
     position.map(|host| models::id::HostId(host as u16)).ok_or_else(|| format!("the rig has no host {name}"))
 }
 
-/// The faults that a word stands for, each with how much earlier than the recorded moment it begins.
+/// Returns the faults for a fault name, each with its lead time before the recorded start.
 fn faults(word: &str, scenario: &Scenario) -> Result<Vec<(Span, Fault)>, String> {
     let line = || Route::between(Place::Site(SiteId(0)), Place::Site(SiteId(1)));
     let mirror = || {
@@ -102,6 +105,6 @@ fn faults(word: &str, scenario: &Scenario) -> Result<Vec<(Span, Fault)>, String>
             let kill = Fault::Kill { process: ProcessSelector::Broker(BrokerId(1)) };
             vec![(Span::from_secs(before), Fault::cut(line())), (Span::ZERO, kill)]
         }
-        _ => return Err(format!("`{word}` is no fault that is known")),
+        _ => return Err(format!("unknown fault `{word}`; valid: steady, cut, kill, stop, pause, rate, site")),
     })
 }

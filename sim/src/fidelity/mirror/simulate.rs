@@ -1,4 +1,4 @@
-//! Runs the rig of a measured run of MirrorMaker, and takes the measures.
+//! Simulates the rig of a measured MirrorMaker run and computes its metrics.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -20,20 +20,21 @@ use crate::run::Run;
 
 /// A fault begins at any point between two heartbeats of a worker.
 const HEARTBEAT: Span = Span::from_secs(3);
-/// How long a mirror is watched that nothing happens to.
+/// Time for which a run without a fault is observed.
 const STEADY: Span = Span::from_secs(60);
-/// What was on its way when a site was lost has arrived or never will. What the mirror does later is no part of what the loss cost.
+/// Time after the loss of a site within which records in flight arrive, if they ever do. Later mirroring does not count
+/// towards the loss.
 const IN_FLIGHT: Span = Span::from_secs(1);
-/// The mirror has caught up when no record waits for longer.
+/// The flow has caught up when no record has been waiting longer than this.
 const CAUGHT_UP: Span = Span::from_ms(500);
-/// A run ends so long after all is well again.
+/// Time for which a run continues after recovery.
 const QUIET: Span = Span::from_secs(5);
 
-/// The rig of a measured run. The fault begins as long after the mirror's first copy as in that run: when positions were last flushed,
-/// translated and synced depends on it.
+/// Returns the scenario for a measured run. The fault begins as long after the start of mirroring as it did in that
+/// run, which determines when offsets were last flushed, translated and synced.
 ///
 /// # Errors
-/// The rig cannot be expressed, or the mirror does not begin.
+/// The rig cannot be expressed, or mirroring does not start.
 pub fn scenario(run: &MirrorRun, seed: u64) -> Result<Scenario, String> {
     let early = rig::scenario(run, Span::ZERO)?;
     let warm_up = early.phases.warm_up;
@@ -49,16 +50,16 @@ pub fn scenario(run: &MirrorRun, seed: u64) -> Result<Scenario, String> {
             if over { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         },
     );
-    let begins = begins.get().ok_or("the mirror does not begin")?;
+    let begins = begins.get().ok_or("mirroring does not start")?;
     let since = Span::from_us((run.since_replicating_ms.max(0.0) * 1_000.0) as u64);
     let at = ((begins + since) - Instant::ZERO).saturating_sub(warm_up) + arbitrary(HEARTBEAT, seed);
     rig::scenario(run, at)
 }
 
-/// Runs the rig of a measured run, and takes its measures.
+/// Simulates the rig of a measured run and computes its metrics.
 ///
 /// # Errors
-/// The rig cannot be expressed, or a law was broken that no defect of the measured release breaks.
+/// The rig cannot be expressed, or an invariant was violated that no known bug of the measured version explains.
 pub fn measures(run: &MirrorRun, seed: u64) -> Result<Measures, String> {
     let scenario = scenario(run, seed)?;
     let schedule = Schedule::draw(&scenario, seed);
@@ -71,7 +72,7 @@ pub fn measures(run: &MirrorRun, seed: u64) -> Result<Measures, String> {
     }
 }
 
-/// Who is who in the rig.
+/// The role of a process in the rig.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Part {
     Source,
@@ -83,22 +84,22 @@ struct Recorder {
     parts: Vec<Part>,
     from: ClusterId,
     fault: Instant,
-    /// `None` if nothing heals.
+    /// End of the fault; `None` if it is permanent.
     heal: Option<Instant>,
-    /// Acknowledged records that the target does not have, with when they were acknowledged.
+    /// Acknowledged records that the target does not have, with their acknowledgement times.
     missing: BTreeMap<ValueId, Instant>,
     copied: BTreeSet<ValueId>,
     duplicates: u32,
     lags: Vec<f64>,
     latencies: Vec<f64>,
-    /// The end of each copy.
+    /// The end offset of each remote partition.
     ends: BTreeMap<TopicPartition, u64>,
     checkpoints: BTreeMap<(Group, TopicPartition), u64>,
     synced: BTreeMap<(Group, TopicPartition), u64>,
-    /// Whether the heal has been noted.
+    /// Whether the end of the fault has been recorded.
     is_healed: bool,
     numbers: BTreeMap<Metric, f64>,
-    /// Since when it has copied again, and nothing waits.
+    /// Time since which the flow has been caught up again.
     well: Option<Instant>,
     over: Instant,
 }
@@ -148,7 +149,7 @@ impl Recorder {
         self.heal.map_or(0.0, |heal| ms(at - heal))
     }
 
-    /// What a group that goes on at these positions reads again, ms of records.
+    /// Returns the records that a group resuming at these offsets re-reads, in ms of traffic.
     fn read_again(&self, positions: &BTreeMap<(Group, TopicPartition), u64>, rate: f64) -> Option<f64> {
         let again = |((_, partition), position): (&(Group, TopicPartition), &u64)| {
             let copy = TopicPartition { topic: partition.topic.mirrored_from(self.from)?, ..*partition };
