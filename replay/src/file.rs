@@ -8,11 +8,11 @@
 //! ..  8  fingerprint of the body, little-endian
 //! ```
 //!
-//! The first twenty bytes never change their meaning, so any build can explain why it cannot read a file and which build
-//! wrote it.
+//! The first twenty bytes never change their meaning, so any build can explain why it cannot read a file and which
+//! build wrote it.
 //!
-//! CBOR names every field and variant. Unknown fields are ignored and missing ones use `#[serde(default)]`, so files stay
-//! readable as the models change. So do files of format 3; see [`format3`].
+//! CBOR names every field and variant. Unknown fields are ignored and missing ones use `#[serde(default)]`, so files
+//! stay readable as the models change. So do files of format 3; see [`format3`].
 
 use std::hash::Hasher;
 use std::path::{Path, PathBuf};

@@ -267,12 +267,12 @@ impl Permit {
             }
             Self::AtLeastOnce => {
                 "known hazard: a member cut off from its coordinator kept processing a reassigned partition for longer \
-                                 than session.timeout.ms"
+                 than session.timeout.ms"
             }
             Self::NotIdempotent => "enable.idempotence=false: retries may duplicate or reorder records (KIP-98)",
             Self::ForgetfulQuorum => {
                 "known hazard: a ZooKeeper server or a controller in controller.quorum.voters restarted with an empty \
-                                 disk and helped elect a leader that lacked committed data"
+                 disk and helped elect a leader that lacked committed data"
             }
             Self::LastKnownLeader => {
                 "known hazard: no cleanly stopped replica was left, so the last known leader was elected \
@@ -280,7 +280,7 @@ impl Permit {
             }
             Self::VotersLost => {
                 "known hazard: at least half of the metadata quorum's voters have lost their disks, counting any \
-                                 requested voter change; no leader can be elected and no voter can be added or removed (KIP-853)"
+                 requested voter change; no leader can be elected and no voter can be added or removed (KIP-853)"
             }
             Self::LossyTarget => {
                 "known hazard: the target lost mirrored records, and MirrorMaker 2 rewinds a group only if it \
@@ -295,7 +295,7 @@ impl Permit {
             Self::NoForceSync => "forceSync=no: ZooKeeper acknowledges transactions before fsync",
             Self::LeaderWritesIsr => {
                 "known hazard: before inter.broker.protocol.version 2.7-IV2, a leader with stale metadata can write an \
-                                 ISR that includes a dead broker, even itself, and the controller cannot reject it (KIP-497)"
+                 ISR that includes a dead broker, even itself, and the controller cannot reject it (KIP-497)"
             }
         }
     }

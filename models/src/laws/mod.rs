@@ -14,8 +14,8 @@
 //!
 //! A [`MirrorJudge`] per flow checks the M invariants; each cluster's checker covers the rest.
 //!
-//! `ledger` lists the invariants, and `not_judged` the unchecked ones. Each has its own file, or shares one with related
-//! invariants, and cites its origin in `SOURCE`. State that several invariants need is kept in `views`.
+//! `ledger` lists the invariants, and `not_judged` the unchecked ones. Each has its own file, or shares one with
+//! related invariants, and cites its origin in `SOURCE`. State that several invariants need is kept in `views`.
 //!
 //! Producers apply the error table (section 0.3 of the catalogue): they report a definite failure as `SendFail` and
 //! an indeterminate one as `SendUnknown`. In neither case must the record be in the log.

@@ -9,7 +9,8 @@ use scenarios::deployment::ProcessKind;
 
 use super::state::{Absence, ActiveFault, Partition, State};
 
-/// Longest time that reconnecting may take after a fault: TCP's largest retransmission timeout of 120 s, then an election.
+/// Longest time that reconnecting may take after a fault: TCP's largest retransmission timeout of 120 s, then an
+/// election.
 pub(super) const RECONNECT: Span = Span::from_secs(150);
 
 /// A condition that blocks a client, with the details that its sentence needs.
@@ -20,7 +21,8 @@ pub(super) enum Reason {
         voters: Vec<ProcessId>,
         votes: usize,
         lost: usize,
-        /// Whether the placement of the voters is at fault: one site, which holds half of them or more, is down or cut off.
+        /// Whether the placement of the voters is at fault: one site, which holds half of them or more, is down or cut
+        /// off.
         is_site_failure: bool,
     },
     MinoritySide {
@@ -115,7 +117,8 @@ impl<'a> Diagnosis<'a> {
         Self { state, session_servers: state.session_servers() }
     }
 
-    /// Conditions that keep a producer from writing to a partition since `since`. Each of them suffices; there is at least one.
+    /// Conditions that keep a producer from writing to a partition since `since`. Each of them suffices; there is at
+    /// least one.
     pub(super) fn write(&self, producer: ProcessId, partition: TopicPartition, since: Instant) -> Vec<Reason> {
         let state = self.state;
         let Some(partition) = state.partitions.get(&partition).filter(|partition| !partition.replicas.is_empty())
@@ -299,7 +302,8 @@ impl<'a> Diagnosis<'a> {
         if let Some(fault) = state.disturbance(involved).or_else(|| state.disturbance(&with_voters)) {
             return of_fault(fault);
         }
-        // A partition that is still active can block a path that the rules above do not follow, such as that to a coordinator.
+        // A partition that is still active can block a path that the rules above do not follow, such as that to a
+        // coordinator.
         let partition = state.faults.values().find(|fault| fault.blocks());
         match state.last_fault {
             None => Reason::Overload,

@@ -1,7 +1,7 @@
 //! The impact of a run on clients, and its causes. Every report renders this data and measures nothing itself.
 //!
-//! A [`Recorder`] reads observations only, so it serves simulated runs and real hosts alike. All figures count from the end of
-//! the warm-up. `docs/verdicts.md` defines them for users.
+//! A [`Recorder`] reads observations only, so it serves simulated runs and real hosts alike. All figures count from the
+//! end of the warm-up. `docs/verdicts.md` defines them for users.
 
 mod blocked;
 mod cause;
@@ -44,8 +44,8 @@ pub struct Impact {
     pub blocked_producers: Vec<BlockedProducer>,
     /// Producers and consumers that were down or paused, by start time.
     pub client_downtime: Vec<Downtime>,
-    /// Share of records acknowledged within 1 s, in parts per million; `None` without producers. Records that were due while no
-    /// producer was running, or while theirs was blocked in `send()`, count as unacknowledged.
+    /// Share of records acknowledged within 1 s, in parts per million; `None` without producers. Records that were due
+    /// while no producer was running, or while theirs was blocked in `send()`, count as unacknowledged.
     pub availability_ppm: Option<u64>,
     /// Sends that failed for certain, by error.
     pub rejected_sends: Errors,
@@ -241,7 +241,8 @@ impl Impact {
         self.no_producer.iter().map(|period| period.until - period.from).max().unwrap_or_default()
     }
 
-    /// The write outage: the longest stall of any producer and partition, or the longest period without a running producer.
+    /// The write outage: the longest stall of any producer and partition, or the longest period without a running
+    /// producer.
     pub fn write_outage(&self) -> Span {
         self.worst_stall().map_or(Span::ZERO, WriteStall::duration).max(self.longest_without_producer())
     }

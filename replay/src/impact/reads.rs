@@ -125,7 +125,8 @@ impl Reads {
             let cause = if log.start > invalid { CauseId::Retention } else { CauseId::OffsetReset };
             cursor.jumps.push(Jump { at: seen.at, from, to: offset, cause });
         }
-        // Records that are read again are not late, and neither is a record that replaced a lost one at the same offset.
+        // Records that are read again are not late, and neither is a record that replaced a lost one at the same
+        // offset.
         let delivered = from.checked_sub(offset).and_then(|index| values.get(index as usize));
         if end > from
             && let Some((value, since)) = log.acknowledged.get(&from)

@@ -87,8 +87,8 @@ impl Recorder {
         self.clusters.show(seen, Cluster::observe);
     }
 
-    /// The impact of a run that ended at `now`. `clusters` holds the result of each named cluster, and is empty if there is
-    /// only an unnamed one.
+    /// The impact of a run that ended at `now`. `clusters` holds the result of each named cluster, and is empty if
+    /// there is only an unnamed one.
     pub fn finish(self, now: Instant, judgement: &Judgement, clusters: &[(String, Judgement)]) -> Impact {
         let judgement_of = |index: usize| clusters.get(index).map_or(judgement, |(_, judgement)| judgement);
         let parts = self.clusters.into_all();

@@ -33,7 +33,8 @@ impl Samples {
 
     /// The main reasons with their first moment and duration, one of each kind, the longest first.
     pub(super) fn main(&self) -> Vec<(&Reason, Instant, Span)> {
-        // Reasons of one kind differ in details, such as the number of replicas that are down. The commonest stands for all.
+        // Reasons of one kind differ in details, such as the number of replicas that are down. The commonest stands for
+        // all.
         let mut kinds: BTreeMap<CauseId, (u64, &Reason, Instant, u64)> = BTreeMap::new();
         for (reason, (at, samples)) in &self.reasons {
             let (most, commonest, first, all) = kinds.entry(reason.id()).or_insert((0, reason, *at, 0));

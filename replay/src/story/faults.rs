@@ -6,7 +6,8 @@ use models::id::FaultId;
 
 /// A value for each active fault.
 ///
-/// A fault without duration, such as a failover by an operator, is observed to end before it begins, and is never active.
+/// A fault without duration, such as a failover by an operator, is observed to end before it begins, and is never
+/// active.
 #[derive(Clone, Debug)]
 pub(crate) struct ActiveFaults<T> {
     active: BTreeMap<FaultId, T>,

@@ -62,7 +62,7 @@ pub fn line(worker: &str, what: &Observation) -> Option<String> {
             let kept = about(*span);
             format!(
                 "{worker} {own}: the others stay reserved for {kept} for a departed worker, possibly its own previous \
-                                 incarnation (scheduled.rebalance.max.delay.ms)"
+                 incarnation (scheduled.rebalance.max.delay.ms)"
             )
         }
         Observation::MirrorTasks { .. } => format!("{worker} is idle: it has no tasks"),

@@ -14,7 +14,8 @@ use crate::impact::{Impact, Stalled, Symptom, WriteStall, by_producer};
 /// Resets that are closer than this are one event: a consumer resets its partitions broker by broker.
 const RESETS: Span = Span::from_secs(3);
 
-/// Events for each outage, which is a run of overlapping stalls. `stalls` are sorted by start; `of` partitions are written to.
+/// Events for each outage, which is a run of overlapping stalls. `stalls` are sorted by start; `of` partitions are
+/// written to.
 pub(super) fn entries(mut stalls: Vec<WriteStall>, of: usize) -> Vec<Entry> {
     stalls.retain(|stall| stall.duration() >= OUTAGE);
     let mut entries = Vec::new();
@@ -95,7 +96,8 @@ mod tests {
     use super::super::timeline::lines;
     use super::*;
 
-    /// The lines of a run of a minute with three partitions. Each stall has a producer, a partition, a start and perhaps an end, in ms.
+    /// The lines of a run of a minute with three partitions. Each stall has a producer, a partition, a start and
+    /// perhaps an end, in ms.
     fn text(stalls: &[(u16, u16, u64, Option<u64>)]) -> Vec<(u64, String)> {
         let at = |ms| Instant::ZERO + Span::from_ms(ms);
         let stall = |&(producer, partition, from, until): &(u16, u16, u64, Option<u64>)| WriteStall {

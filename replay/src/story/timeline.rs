@@ -1,7 +1,7 @@
 //! The timeline of one cluster: observations condensed into [`Event`]s.
 //!
-//! Similar observations that are close in time become one event with a count. A lost broker moves a hundred partitions, and
-//! that is one line for an operator.
+//! Similar observations that are close in time become one event with a count. A lost broker moves a hundred partitions,
+//! and that is one line for an operator.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -231,7 +231,8 @@ impl Losses {
         written.map(extra).sum()
     }
 
-    /// Offsets and records of a partition's final log. If logs are not observed, it is rebuilt from reads and acknowledgements.
+    /// Offsets and records of a partition's final log. If logs are not observed, it is rebuilt from reads and
+    /// acknowledgements.
     pub fn final_log(&self, partition: TopicPartition) -> Vec<(u64, ValueId)> {
         if self.has_log(partition) {
             return (0..).zip(self.surviving_log(partition).into_iter().flat_map(SharedLog::iter)).collect();

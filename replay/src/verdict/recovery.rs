@@ -30,8 +30,8 @@ pub struct Watch {
 /// The measured recovery.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Recovery {
-    /// Time of the last fault event: the end of a temporary fault or the beginning of a permanent one. `None` if there was
-    /// no fault, or if the run ended during a temporary one.
+    /// Time of the last fault event: the end of a temporary fault or the beginning of a permanent one. `None` if there
+    /// was no fault, or if the run ended during a temporary one.
     pub healed: Option<Instant>,
     /// Time from then until every liveness invariant held. `None` if they did not hold for long enough; zero without
     /// faults.

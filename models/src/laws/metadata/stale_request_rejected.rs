@@ -30,7 +30,7 @@ pub(in crate::laws) fn judge(what: &Observation, views: Views<'_>, ledger: &mut 
         let what = format!("a stale {request:?} from controller {controller} was applied");
         let state = format!(
             "broker epoch {broker_epoch} (current: {known_broker_epoch}), controller epoch {controller_epoch} \
-                         (current: {known_controller_epoch})"
+             (current: {known_controller_epoch})"
         );
         (what, state)
     });

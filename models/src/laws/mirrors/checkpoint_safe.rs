@@ -81,7 +81,7 @@ pub(super) fn on_fail_over(
             };
             let what = format!(
                 "group {group} resumed at offset {downstream} in the remote topic of {name} and skipped source offset \
-                                 {skipped}, which is only at remote offset {copy}: {why}"
+                 {skipped}, which is only at remote offset {copy}: {why}"
             );
             (what, format!("the group's next offset at the source was {upstream}"))
         });
@@ -106,8 +106,8 @@ pub(super) fn finish(
         ledger.breach(Law::CheckpointSafe, permit(copies), now, ProcessId(0), || {
             let what = format!(
                 "group {group} would resume at offset {downstream} in the remote topic of {name} and skip source \
-                                 offset {skipped}, which is only at remote offset {copy}: a restarted mirror task had not caught up \
-                                 when the group's offset was translated"
+                 offset {skipped}, which is only at remote offset {copy}: a restarted mirror task had not caught up \
+                 when the group's offset was translated"
             );
             (what, format!("translated at {}, when the group's source offset was {upstream}", words::moment(at, start)))
         });

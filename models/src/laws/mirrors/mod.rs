@@ -319,7 +319,8 @@ impl MirrorJudge {
         lag_bounded::look(&self.facts, lag, now, || progress.words(now, start), &mut self.ledger);
     }
 
-    /// Records that a permanent fault affects the source, the target or a worker, so that catching up cannot be required.
+    /// Records that a permanent fault affects the source, the target or a worker, so that catching up cannot be
+    /// required.
     pub fn on_permanent_fault(&mut self) {
         self.ledger.set_waiver(Some(super::Permit::PermanentlyDegraded));
     }

@@ -13,8 +13,8 @@ pub(super) fn on_copy(target: ClusterId, name: TopicPartition, value: ValueId, s
         ledger.breach(Law::MirrorNoLoop, None, seen.at, seen.process, || {
             let what = format!("a record of {name} was mirrored back to its original cluster");
             let why = "IdentityReplicationPolicy keeps topic names, so MirrorMaker 2 cannot detect cycles and two \
-                                   opposite flows mirror every record forever. Mirror each topic in one direction only (`topics`), \
-                                   or use DefaultReplicationPolicy";
+                       opposite flows mirror every record forever. Mirror each topic in one direction only (`topics`), \
+                       or use DefaultReplicationPolicy";
             (what, why.to_owned())
         });
     }

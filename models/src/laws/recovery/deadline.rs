@@ -32,7 +32,8 @@ impl Deadline {
         self.ended = Some(at);
     }
 
-    /// Treats the fault that just began as a completed event. Connections to lost peers back off as in the longest outage.
+    /// Treats the fault that just began as a completed event. Connections to lost peers back off as in the longest
+    /// outage.
     pub(in crate::laws) fn fault_is_permanent(&mut self, at: Instant) {
         self.fault_ends(at);
         self.longest = self.longest.max(LONGEST_RETRANSMISSION);
@@ -77,7 +78,8 @@ impl Deadline {
     }
 }
 
-/// `B = B_link + B_zk + B_session + B_link + B_isr`, plus `B_group` where there are groups, after an outage of `outage`.
+/// `B = B_link + B_zk + B_session + B_link + B_isr`, plus `B_group` where there are groups, after an outage of
+/// `outage`.
 fn bound(facts: &Facts, outage: Span) -> Span {
     let link = outage.min(LONGEST_RETRANSMISSION) + RECONNECT_BACKOFF;
     // A member may notice a lost coordinator only when its request times out; the rebalance then waits for all members.

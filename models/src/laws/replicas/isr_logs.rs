@@ -63,7 +63,7 @@ fn judge(partition: usize, leader: usize, member: usize, views: Views<'_>, ledge
             let whose = if law == Law::WeakIsr { "its" } else { "the stored" };
             let what = format!(
                 "broker {leader} leads {name} in epoch {} with high watermark {high_watermark}, but broker {id} in \
-                                 {whose} ISR lacks records below that offset",
+                 {whose} ISR lacks records below that offset",
                 reign.epoch
             );
             (what, views.partition_state(partition))

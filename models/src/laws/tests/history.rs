@@ -72,7 +72,8 @@ pub(crate) struct History {
 }
 
 impl History {
-    /// The cluster is up: server 3 leads in epoch 1, broker 1 is controller in epoch 1 and leads the partition in epoch 0.
+    /// The cluster is up: server 3 leads in epoch 1, broker 1 is controller in epoch 1 and leads the partition in epoch
+    /// 0.
     pub(crate) fn started(facts: Facts) -> Self {
         let mut history = Self {
             partition: facts.partitions[0].partition,

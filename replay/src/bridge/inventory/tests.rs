@@ -50,17 +50,20 @@ fn errors_name_the_line_the_field_and_what_would_be_valid() {
     let table = [
         (
             "address: 10.0.0.1",
-            "h.yaml:2:6: hosts.a: how does one get there? Give `ssh`, `docker`, `podman`, `netns` or `kubernetes`",
+            "h.yaml:2:6: hosts.a: missing access method: specify `ssh`, `docker`, `podman`, `netns` or `kubernetes`",
         ),
         ("ssh: a", "h.yaml:2:6: hosts.a: field `address` is missing"),
-        ("ssh: -oProxyCommand=x, address: 10.0.0.1", "expected what you type after `ssh`: a host, or user@host"),
+        ("ssh: -oProxyCommand=x, address: 10.0.0.1", "expected an SSH destination: host or user@host"),
         ("ssh: a, address: localhost", "`localhost` is not valid; expected an IP address, such as 10.0.1.11"),
-        ("ssh: a, address: 127.0.0.1", "127.0.0.1 is not where other hosts reach it"),
+        ("ssh: a, address: 127.0.0.1", "127.0.0.1 is not reachable from other hosts"),
         ("ssh: a, addres: 10.0.0.1", "unknown field `addres`; did you mean `address`?"),
         ("ssh: a, address: 10.0.0.1, interface: 'eth0; reboot'", "expected the name of a network interface"),
         ("ssh: a, address: 10.0.0.1, processes: {broker1: container}", "`container` is for hosts with `docker`"),
-        ("ssh: a, address: 10.0.0.1, processes: {broker1: {start: x}}", "hosts.a.processes.broker1: how is it found?"),
-        ("netns: a, docker: a, address: 10.0.0.1", "a host is one of `netns`, `docker` and `podman`"),
+        (
+            "ssh: a, address: 10.0.0.1, processes: {broker1: {start: x}}",
+            "hosts.a.processes.broker1: specify how to find the process",
+        ),
+        ("netns: a, docker: a, address: 10.0.0.1", "specify only one of `netns`, `docker` and `podman`"),
         ("kubernetes: kafka-0", "`kafka-0` is not valid; expected a pod, as in kafka/kafka-0 (NAMESPACE/POD)"),
         ("kubernetes: kafka/kafka-0, interface: eth0", "unknown field `interface`"),
     ];
@@ -69,8 +72,8 @@ fn errors_name_the_line_the_field_and_what_would_be_valid() {
         assert!(said.iter().any(|line| line.contains(expected)), "{fields}: {said:?}");
     }
     let twice = complaints("hosts:\n  a: {ssh: a, address: 10.0.0.1}\n  b: {ssh: b, address: 10.0.0.1}\n");
-    assert_eq!(twice, ["h.yaml:3:6: hosts.b: 10.0.0.1 is the address of `a` too"]);
+    assert_eq!(twice, ["h.yaml:3:6: hosts.b: 10.0.0.1 is also the address of `a`"]);
     let mixed = complaints("hosts:\n  a: {ssh: a, address: 10.0.0.1}\n  b: {kubernetes: kafka/b}\n");
-    assert!(mixed[0].starts_with("h.yaml:3:6: hosts.b: either all hosts are in Kubernetes, or none is"), "{mixed:?}");
+    assert!(mixed[0].starts_with("h.yaml:3:6: hosts.b: cannot mix Kubernetes pods with other hosts"), "{mixed:?}");
     assert_eq!(complaints(""), ["h.yaml:1:1: the file is empty; expected a host list"]);
 }

@@ -1,8 +1,9 @@
 //! Roles and epochs of ZooKeeper servers, inferred from their answers to `srvr`.
 //!
-//! The answer has a role and a zxid, but no epoch. A leader's zxid is in its own epoch from the start (`Leader.lead`). A follower
-//! reports its last transaction, which stays in the previous epoch until the next write, so its epoch is taken from the leader.
-//! A server that does not answer keeps its last role for as long as a fault can explain the silence.
+//! The answer has a role and a zxid, but no epoch. A leader's zxid is in its own epoch from the start (`Leader.lead`).
+//! A follower reports its last transaction, which stays in the previous epoch until the next write, so its epoch is
+//! taken from the leader. A server that does not answer keeps its last role for as long as a fault can explain the
+//! silence.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,8 +13,8 @@ use models::time::{Instant, Span};
 
 use super::history::{Phase, Saw};
 
-/// Time without faults after which a silent server counts as not serving. An observer's probe that began during a fault takes
-/// up to 2 s to time out.
+/// Time without faults after which a silent server counts as not serving. An observer's probe that began during a fault
+/// takes up to 2 s to time out.
 const LONGEST_SILENCE: Span = Span::from_secs(3);
 
 /// State of the ensemble as its observers know it.
@@ -37,7 +38,8 @@ struct Server {
 type Changes = Vec<(ProcessId, Observation)>;
 
 impl Ensemble {
-    /// Takes any entry of a history, and returns the role changes that follow from it and from the time that has passed.
+    /// Takes any entry of a history, and returns the role changes that follow from it and from the time that has
+    /// passed.
     pub(super) fn take(&mut self, at: Instant, process: ProcessId, saw: &Saw) -> Changes {
         let mut changes = Changes::new();
         if self.faults.is_empty() && at - self.last_fault_end >= LONGEST_SILENCE {

@@ -23,7 +23,8 @@ fn scheduled<'a>(schedule: &'a Schedule, fault: u32, kind: &str) -> Option<&'a T
     schedule.faults.iter().find(|timed| timed.id.0 == fault && timed.fault.kind() == kind)
 }
 
-/// Format 1 records the end of a fault that is between two cycles when its time is up at the end of the whole fault phase.
+/// Format 1 records the end of a fault that is between two cycles when its time is up at the end of the whole fault
+/// phase.
 fn end_periodic_faults(history: &mut History, schedule: &Schedule) {
     let mut due = BTreeMap::new();
     for entry in &mut history.entries {
@@ -42,8 +43,8 @@ fn end_periodic_faults(history: &mut History, schedule: &Schedule) {
     history.entries.sort_by_key(|entry| entry.at_us);
 }
 
-/// Format 1 has `looking` also for a server that did not answer. That is the likely meaning while the server is paused, or while a
-/// fault is on the path between it and its observer.
+/// Format 1 has `looking` also for a server that did not answer. That is the likely meaning while the server is paused,
+/// or while a fault is on the path between it and its observer.
 fn mark_unreachable(history: &mut History, schedule: &Schedule) {
     let History { scenario, deployment, entries, .. } = history;
     let mut cut: BTreeMap<u32, Vec<(HostId, HostId)>> = BTreeMap::new();

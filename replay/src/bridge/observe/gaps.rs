@@ -9,8 +9,8 @@ use super::tasks;
 use crate::story::{about, many};
 
 impl History {
-    /// Returns where the history stops, if that is before the end of its run. Such a history can show a violation, but not the
-    /// absence of one: recovery and the final read are missing.
+    /// Returns where the history stops, if that is before the end of its run. Such a history can show a violation, but
+    /// not the absence of one: recovery and the final read are missing.
     pub fn cut_short(&self) -> Option<String> {
         let mut phases = self.entries.iter().filter_map(|entry| match entry.saw {
             Saw::Phase(phase) => Some((phase, entry.at_us)),

@@ -307,7 +307,8 @@ impl Sees {
 }
 
 impl History {
-    /// Reads a history. `file` is for messages only. The history may be [cut short](Self::cut_short), even within its last line.
+    /// Reads a history. `file` is for messages only. The history may be [cut short](Self::cut_short), even within its
+    /// last line.
     ///
     /// # Errors
     /// The first thing that is wrong with it.

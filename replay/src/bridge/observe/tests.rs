@@ -121,7 +121,8 @@ fn role(ms: u64, server: &str, role: &str, epoch: u64) -> Value {
     entry(ms, server, &json!({"role": {"role": role, "zxid": epoch << 32}}))
 }
 
-/// Returns whether L-ZK-QUORUM is violated and the number of elections, for an ensemble that zk4 leads and a fault from 10 s to 40 s.
+/// Returns whether L-ZK-QUORUM is violated and the number of elections, for an ensemble that zk4 leads and a fault from
+/// 10 s to 40 s.
 fn ensemble(during: &[Value]) -> (bool, usize) {
     let mut header = header();
     header["sees"] = json!(["roles"]);

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use models::id::FaultId;
 use models::time::Span;
 
-/// A fault is active from its first step until its scheduled end has passed and all its steps are rolled back. Neither is
-/// enough alone: a flap may be between two cuts at its end, and a host may roll a step back late.
+/// A fault is active from its first step until its scheduled end has passed and all its steps are rolled back. Neither
+/// is enough alone: a flap may be between two cuts at its end, and a host may roll a step back late.
 #[derive(Debug, Default)]
 pub(super) struct ActiveFaults {
     faults: BTreeMap<FaultId, Progress>,
