@@ -260,8 +260,8 @@ defects! {
     ForgottenFetchedEpoch = "C28", "forgotten-fetched-epoch", Kafka {
         ticket: "KAFKA-15510", laws: ["R-LOG-MATCH"], fixed_in: "3.7.0", since: "3.5.1, 3.6.0",
     }
-    /// ZOOKEEPER-4643, -4646, -4785: the learner writes `currentEpoch` and acknowledges NEWLEADER before the synchronised
-    /// transactions are on disk. 3.8.0 to 3.8.4.
+    /// ZOOKEEPER-4643, -4646, -4785: the learner writes `currentEpoch` and acknowledges NEWLEADER before the
+    /// synchronised transactions are on disk. 3.8.0 to 3.8.4.
     NewLeaderAckBeforeSync = "Z01", "new-leader-ack-before-sync", ZooKeeper {
         mark: Medium, ticket: "ZOOKEEPER-4643, ZOOKEEPER-4646, ZOOKEEPER-4785", laws: ["Z-ACK-DURABLE", "Z-EPOCH-AFTER-HISTORY", "Z-LEADER-COMPLETENESS"], fixed_in: "3.8.5, 3.9.2",
     }
@@ -279,8 +279,8 @@ defects! {
     EpochFileMismatchRefusesStart = "Z07", "epoch-file-mismatch-refuses-start", ZooKeeper {
         mark: Hard, ticket: "ZOOKEEPER-1653, ZOOKEEPER-2354", laws: ["L-ZK-QUORUM"], fixed_in: "3.4.6 only",
     }
-    /// ZOOKEEPER-4712: a learner's shutdown leaves its sync thread running, which logs queued proposals after the tree was
-    /// fast-forwarded. All 3.8.x.
+    /// ZOOKEEPER-4712: a learner's shutdown leaves its sync thread running, which logs queued proposals after the tree
+    /// was fast-forwarded. All 3.8.x.
     SyncThreadSurvivesShutdown = "Z12", "sync-thread-survives-shutdown", ZooKeeper {
         mark: Medium, ticket: "ZOOKEEPER-4712", laws: ["Z-PREFIX", "Z-REPLICAS-EQUAL", "Z-HONEST-ZXID"], fixed_in: "3.9.3", since: "3.5.10, 3.6.3, 3.7.0",
     }

@@ -287,7 +287,8 @@ observations! {
             /// Its epoch.
             epoch: i32,
         } = 30,
-        /// A write guarded by the version of `/controller_epoch` was accepted by the store and reported to the controller.
+        /// A write guarded by the version of `/controller_epoch` was accepted by the store and reported to the
+        /// controller.
         ControllerEffect {
             /// Epoch of the controller that wrote.
             epoch: i32,

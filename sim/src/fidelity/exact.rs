@@ -46,8 +46,9 @@ pub fn median_p_value(sample: &[f64], runs: usize, median: f64) -> f64 {
     (2.0 * below.min(above)).min(1.0)
 }
 
-/// Returns the two-sided probability that at most `beyond` of `others` values lie beyond the middle one of `runs` values, if all
-/// are from one continuous distribution (an exceedance test). For one run this is `2 * (beyond + 1) / (others + 1)`.
+/// Returns the two-sided probability that at most `beyond` of `others` values lie beyond the middle one of `runs`
+/// values, if all are from one continuous distribution (an exceedance test). For one run this is `2 * (beyond + 1) /
+/// (others + 1)`.
 pub fn rank_p_value(runs: usize, others: usize, beyond: usize) -> f64 {
     let factorials = log_factorials((runs + others) as u64);
     let choose = |n: usize, k: usize| factorials[n] - factorials[k] - factorials[n - k];

@@ -153,7 +153,8 @@ impl Recorder {
             if let ProcessKind::Session { config } = &process.kind {
                 let far = scenario.topology.site_name_of(process.host) != near;
                 let local = config.servers.len() < scenario.cluster.zookeeper.servers.len();
-                // A site that holds every server gives both of its clients the same servers: the second is the local one.
+                // A site that holds every server gives both of its clients the same servers: the second is the local
+                // one.
                 let local = local || clients.values().any(|client: &Client| client.side == Side { far, local });
                 clients.insert(process.id, Client::new(&process.name, Side { far, local }));
             }

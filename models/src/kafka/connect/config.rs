@@ -9,8 +9,8 @@ use crate::release::Release;
 use crate::time::Span;
 
 options! {
-    /// The options of workers and of `MirrorSourceConnector`, with the defaults of Kafka 3.6 (`DistributedConfig`, `WorkerConfig`,
-    /// `MirrorConnectorConfig`).
+    /// The options of workers and of `MirrorSourceConnector`, with the defaults of Kafka 3.6 (`DistributedConfig`,
+    /// `WorkerConfig`, `MirrorConnectorConfig`).
     pub struct ConnectConfig {
         /// Maximum number of tasks; partitions are assigned to them round-robin.
         tasks_max: u16 = 1, "tasks.max" in 1..=64;
@@ -63,8 +63,8 @@ options! {
 }
 
 options! {
-    /// Options of the worker for the opposite direction, which has its group in the source cluster and writes the heartbeats.
-    /// An unset one has the value of the flow's own worker.
+    /// Options of the worker for the opposite direction, which has its group in the source cluster and writes the
+    /// heartbeats. An unset one has the value of the flow's own worker.
     pub struct SourceWorkerConfig {
         /// See [`ConnectConfig::session_timeout_ms`].
         session_timeout_ms: Option<u32> = None, "session.timeout.ms";

@@ -85,10 +85,11 @@ pub struct MirrorSpec {
 /// Facts about the rest of the deployment that a flow's workers depend on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Surroundings {
-    /// Whether the opposite direction is mirrored too. A real process then runs a worker for it, with or without heartbeats.
+    /// Whether the opposite direction is mirrored too. A real process then runs a worker for it, with or without
+    /// heartbeats.
     pub has_opposite_flow: bool,
-    /// If the source's groups may begin after the mirror, the partitions that they read and that `topics` accepts. Otherwise
-    /// the groups count as older than the mirror, although a simulation starts both at once.
+    /// If the source's groups may begin after the mirror, the partitions that they read and that `topics` accepts.
+    /// Otherwise the groups count as older than the mirror, although a simulation starts both at once.
     pub late_groups_read: Option<Arc<[TopicPartition]>>,
 }
 
@@ -161,7 +162,8 @@ impl MirrorSpec {
 
     fn checkpoints(&self, surroundings: &Surroundings) -> CheckpointSpec {
         let [syncs, reader, writer, source, target] = CHECKPOINTS;
-        // `offsetSyncsTopicConsumerConfig`: the options of all consumers at the source. The topic is read from its start.
+        // `offsetSyncsTopicConsumerConfig`: the options of all consumers at the source. The topic is read from its
+        // start.
         let from_start = ConsumerConfig { auto_offset_reset: OffsetReset::Earliest, ..self.config.consumer.clone() };
         CheckpointSpec {
             partitions: self.partitions.iter().map(|from| (*from, self.copy_of(*from))).collect(),

@@ -76,7 +76,8 @@ struct Appends {
 }
 
 impl Appends {
-    /// `GroupMetadataManager.appendForGroup`: `offsets.commit.required.acks` is -1. Since 4.0, `CoordinatorContext.append`.
+    /// `GroupMetadataManager.appendForGroup`: `offsets.commit.required.acks` is -1. Since 4.0,
+    /// `CoordinatorContext.append`.
     fn append(
         &mut self,
         host: &mut Host<'_, '_>,

@@ -1,12 +1,12 @@
 //! `CoordinatorRuntime`: how the group coordinator writes since 4.0 (KIP-848), for classic groups too.
 //!
-//! Records are appended whatever the size of the ISR, and take effect when the high watermark passes them, even after the
-//! request has timed out. Heartbeats, leaves and the offset fetches of consumers count as writes without records: they are
-//! answered only when all earlier writes to their partition are committed (`waitForPendingWrites`). Every response that has
-//! waited for `offsets.commit.timeout.ms` becomes COORDINATOR_NOT_AVAILABLE.
+//! Records are appended whatever the size of the ISR, and take effect when the high watermark passes them, even after
+//! the request has timed out. Heartbeats, leaves and the offset fetches of consumers count as writes without records:
+//! they are answered only when all earlier writes to their partition are committed (`waitForPendingWrites`). Every
+//! response that has waited for `offsets.commit.timeout.ms` becomes COORDINATOR_NOT_AVAILABLE.
 //!
-//! Not modelled: `group.coordinator.append.linger.ms`, the same timeout for JoinGroup, and the wait for records that were
-//! above the high watermark when the partition was loaded.
+//! Not modelled: `group.coordinator.append.linger.ms`, the same timeout for JoinGroup, and the wait for records that
+//! were above the high watermark when the partition was loaded.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;

@@ -58,7 +58,7 @@ crate::numbered! {
             last_epoch: i32,
             /// The high watermark that it knows (KIP-1166).
             high_watermark: Option<u64>,
-            /// How long to wait for records.
+            /// Maximum time to wait for records.
             max_wait: Span,
         } = 4,
         /// Asks to add the sender as a voter, or to remove its old replica (`AddRaftVoter`, `RemoveRaftVoter`).

@@ -1,7 +1,7 @@
 //! The kind of node that reads each option of `server.properties` in KRaft mode.
 //!
-//! Brokers and controllers accept the same file format and silently ignore what they do not read. An option that moved to the
-//! controller with KRaft therefore has no effect if it stays in the brokers' files.
+//! Brokers and controllers accept the same file format and silently ignore what they do not read. An option that moved
+//! to the controller with KRaft therefore has no effect if it stays in the brokers' files.
 
 use super::rules::KraftRelease;
 
@@ -65,8 +65,8 @@ impl KraftRelease {
     pub fn reader(self, option: &str) -> Reader {
         let rules = self.rules();
         match option {
-            // With eligible leader replicas, the first active controller writes its own value as the cluster-wide dynamic
-            // default, which overrides every broker's file (`ActivationRecordsGenerator.recordsForEmptyLog`).
+            // With eligible leader replicas, the first active controller writes its own value as the cluster-wide
+            // dynamic default, which overrides every broker's file (`ActivationRecordsGenerator.recordsForEmptyLog`).
             "min.insync.replicas" if rules.eligible_replicas => Reader::Controllers,
             "unclean.leader.election.enable" if !rules.unclean_elections => Reader::Nobody,
             "log.dir.failure.timeout.ms" if !rules.log_dir_failure_deadline => Reader::Nobody,

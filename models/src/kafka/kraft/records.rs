@@ -80,8 +80,8 @@ crate::numbered! {
         /// The new voter set, effective even before it is committed (`VotersRecord`). A control record of dynamic
         /// quorums only.
         Voters(Voters) = 8,
-        /// A log directory has failed (`BrokerRegistrationChangeRecord.logDirs`, KIP-858). The replicas in it cannot lead until
-        /// their broker restarts.
+        /// A log directory has failed (`BrokerRegistrationChangeRecord.logDirs`, KIP-858). The replicas in it cannot
+        /// lead until their broker restarts.
         OfflineReplicas {
             /// The broker.
             broker: BrokerId,

@@ -147,8 +147,8 @@ pub struct Rules {
     pub upgrades_version: bool,
     /// Controllers can join the voters automatically (KAFKA-19078).
     pub auto_join: bool,
-    /// `min.insync.replicas` is capped at the replication factor, and the high watermark does not advance while the ISR is
-    /// smaller than that (KAFKA-15583).
+    /// `min.insync.replicas` is capped at the replication factor, and the high watermark does not advance while the ISR
+    /// is smaller than that (KAFKA-15583).
     pub guards_high_watermark: bool,
     /// A leader rejects a fetch from an earlier incarnation of a follower (`Replica.updateFetchStateOrThrow`).
     pub rejects_stale_fetches: bool,

@@ -143,8 +143,8 @@ impl Storage {
         self.waking = false;
     }
 
-    /// `SyncRequestProcessor.run`: group commit. Appends what is queued, at most a batch, and starts its fsync unless one
-    /// is under way. With `forceSync=no` the batch is returned at once.
+    /// `SyncRequestProcessor.run`: group commit. Appends what is queued, at most a batch, and starts its fsync unless
+    /// one is under way. With `forceSync=no` the batch is returned at once.
     pub(super) fn pump(&mut self, ctx: &mut Ctx<'_>, force_sync: bool) -> Result<Vec<SyncRequest>, DiskError> {
         if self.flushing || self.held || self.waking || self.queue.is_empty() {
             return Ok(Vec::new());

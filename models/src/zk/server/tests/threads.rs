@@ -56,7 +56,8 @@ fn servers_of_one_site_resend_in_step() {
     assert!(seen > 150 && in_step * 10 > seen * 7, "{in_step} of {seen} intervals");
 }
 
-/// `Leader.shutdown` closes the learners' sockets last, so measured partners of a leader went LOOKING 6 to 106 ms after it.
+/// `Leader.shutdown` closes the learners' sockets last, so measured partners of a leader went LOOKING 6 to 106 ms after
+/// it.
 #[test]
 fn a_leader_keeps_its_learners_until_its_threads_have_ended() {
     let mut e = Ensemble::busy(4, 0, &[], DELAY);
