@@ -170,9 +170,7 @@ impl VoterChangeEnd {
                 "REQUEST_TIMED_OUT, a majority of the new voters lacks the change; it may still take effect"
             }
             Self::LeaderGone => "NOT_LEADER_OR_FOLLOWER, the leader stepped down during the change",
-            Self::NoLeader => {
-                "TimeoutException, the quorum has no leader, so voters cannot be added or removed"
-            }
+            Self::NoLeader => "TimeoutException, the quorum has no leader, so voters cannot be added or removed",
             Self::NotAllSupport => {
                 "INVALID_UPDATE_VERSION, not all of the voters support it: each has to follow this leader for \
                  controller.quorum.fetch.timeout.ms first"
