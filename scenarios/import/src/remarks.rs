@@ -9,15 +9,15 @@ use faultline_scenario::units::show_span;
 use super::scenario::{BROKER_START_UP, MAX_PARTITIONS};
 use super::{Assumption, Findings, ImportError, ImportedCluster, NotModelled, NotSimulatedAt};
 
-/// Options that differ between the brokers of any cluster.
+/// Properties that normally differ between brokers.
 const OWN: &[&str] = &["broker.id", "broker.rack", "log.dirs"];
 /// Start of the remark that lists harmless unknown options.
 const IGNORED: &str = "Ignored (not simulated): ";
 /// Start of the text of an [`Assumption`] about a field or a resource that the import does not reflect.
 pub(super) const NOT_IMPORTED: &str = "not imported: ";
-/// Most such remarks in a short report.
+/// Maximum number of such remarks in a short report.
 const MOST_NOT_IMPORTED: usize = 10;
-/// Start of the further ones.
+/// Prefix of the remarks beyond that number.
 const ALSO_NOT_IMPORTED: &str = "also not imported: ";
 /// Start of a warning about a line that does not reach the process that would read it.
 pub(super) const NO_EFFECT: &str = "no effect";
@@ -42,8 +42,8 @@ impl Findings {
 }
 
 impl ImportedCluster {
-    /// Returns one line for each thing that the user should know: errors that would stop Kafka, likely typos, unsimulated
-    /// features, differences between brokers, assumptions, and finally the details (see [`is_detail`]).
+    /// Returns one line for each thing that the user should know: errors that would stop Kafka, likely typos,
+    /// unsimulated features, differences between brokers, assumptions, and finally the details (see [`is_detail`]).
     pub fn remarks(&self) -> Vec<String> {
         let mut remarks = self.refused();
         remarks.extend(slips(&self.not_modelled));
@@ -74,7 +74,7 @@ impl ImportedCluster {
         by_cause.values().filter_map(tell).collect()
     }
 
-    /// Kafka compares racks letter by letter.
+    /// Reports rack names that differ only in case or surrounding punctuation. Kafka compares them exactly.
     fn racks_alike(&self) -> Option<String> {
         let racks =
             self.cluster.kafka.brokers.iter().filter_map(|broker| Some(broker.config.rack.as_ref()?.0.as_str()));
@@ -95,7 +95,7 @@ impl ImportedCluster {
         let differing = values.into_iter().filter(|(option, values)| values.len() > 1 && !OWN.contains(option));
         let tell = |(option, values): (&str, BTreeMap<String, Vec<String>>)| {
             let values: Vec<String> =
-                values.iter().map(|(value, ids)| format!("{} at broker {}", shown(value), ids.join(", "))).collect();
+                values.iter().map(|(value, ids)| format!("{} on broker {}", shown(value), ids.join(", "))).collect();
             format!("brokers differ in `{option}`: {}", values.join("; "))
         };
         differing.map(tell).collect()
@@ -113,10 +113,10 @@ impl ImportedCluster {
 
     /// Operators who leave the default at 1 usually create topics with more replicas.
     fn single_replicas(&self) -> Option<String> {
-        let is_open = self.answers.replication_factor.is_none() && self.replication_factor() == 1;
+        let is_default = self.answers.replication_factor.is_none() && self.replication_factor() == 1;
         let text =
             "assumed: topics have one replica, from `default.replication.factor` (change with --replication-factor)";
-        (is_open && self.cluster.kafka.brokers.len() > 1).then(|| text.to_owned())
+        (is_default && self.cluster.kafka.brokers.len() > 1).then(|| text.to_owned())
     }
 
     fn raised_replication_factor(&self) -> Option<String> {
@@ -194,7 +194,8 @@ fn assumed(all: &[Assumption]) -> Vec<String> {
     lines.map(|(assumption, more)| format!("{}: {assumption}{more}", label(assumption))).collect()
 }
 
-/// Keeps the first finding of each subject, with a note on how many other files have it. `key` returns subject and file.
+/// Keeps the first finding of each subject, with a note on how many other files have it. `key` returns subject and
+/// file.
 fn once_each<'a, T: 'a>(
     findings: impl Iterator<Item = &'a T>,
     key: impl Fn(&'a T) -> (&'a String, &'a String),

@@ -20,8 +20,8 @@ type Pair = (String, String);
 /// `--set` for commands that take a scenario but no cluster files.
 #[derive(Clone, Debug, Default, Args)]
 pub struct SetArgs {
-    /// Override a setting, such as `--set min.insync.replicas=2` or `--set acks=1`. Repeatable; `sim scenarios settings` lists
-    /// the keys.
+    /// Override a setting, such as `--set min.insync.replicas=2` or `--set acks=1`. Repeatable; `sim scenarios
+    /// settings` lists the keys.
     #[arg(long, value_name = "KEY=VALUE", value_parser = pair, help_heading = HEADING)]
     pub set: Vec<(String, String)>,
 }
@@ -88,13 +88,13 @@ fn describe(before: &Scenario, after: &Scenario) -> String {
 }
 
 impl ClusterArgs {
-    /// Returns whether files of an own cluster were named.
+    /// Returns whether any of the user's cluster files were given.
     pub(super) fn has_files(&self) -> bool {
         !self.cluster.is_empty() || !self.server_properties.is_empty() || self.mm2_properties.is_some()
     }
 
-    /// Returns the scenario to run, with `--set` and the other overrides applied: `named` or else `default`; with an
-    /// operator's files their cluster, under the faults of `named` if that is given.
+    /// Returns the scenario to run, with `--set` and the other overrides applied: `named`, or else `default`. If the
+    /// user's files are given, returns their cluster, with the faults of `named` if that is given.
     ///
     /// # Errors
     /// There is no such scenario, a file cannot be read, or an override is invalid.
@@ -109,7 +109,8 @@ impl ClusterArgs {
         let source = named.unwrap_or(default);
         let has_source =
             !is_experiment && !self.has_files() && before.others.is_empty() && source != input::STANDARD_INPUT;
-        // Unlike `--set kafka.version`, the flag also brings the release's defaults, which takes the scenario's source text.
+        // Unlike `--set kafka.version`, the flag also brings the release's defaults, which takes the scenario's source
+        // text.
         if let Some(release) = self.kafka_version.filter(|_| has_source && before.cluster.has_kafka()) {
             let scenario = input::scenario_in_release(source, &before.name, &release.to_string())
                 .map_err(|why| Failure::Input(format!("--kafka-version {release}: {why}")))?;

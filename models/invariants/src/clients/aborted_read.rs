@@ -1,4 +1,4 @@
-//! J-G1A: nobody reads a record whose writer was told for certain that it was not written.
+//! J-G1A: a record whose send definitely failed is never read.
 
 use faultline_types::id::ValueId;
 
@@ -7,11 +7,11 @@ use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "Jepsen tests/kafka, G1a";
 
-/// Judges a value that is known to have been read or to have failed, whichever came later.
+/// Checks a value after it was read or its send failed. `both` is true if both have happened.
 pub(crate) fn judge(partition: usize, id: ValueId, both: bool, views: Views<'_>, ledger: &mut Ledger) {
     if both {
         ledger.breach(Law::AbortedRead, None, views.at, views.process, || {
-            let what = format!("{id} of {} was read, although its writer failed", views.roster.name(partition));
+            let what = format!("{id} in {} was read although its send failed", views.roster.name(partition));
             (what, views.partition_state(partition))
         });
     }

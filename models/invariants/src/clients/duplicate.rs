@@ -1,4 +1,4 @@
-//! J-DUPLICATE: a value stands at one offset of its partition only.
+//! J-DUPLICATE: a value appears at only one offset of its partition.
 
 use faultline_types::id::ValueId;
 
@@ -8,7 +8,7 @@ use crate::views::records::Placement;
 
 pub(crate) const SOURCE: &str = "Jepsen tests/kafka, duplicate; KIP-98";
 
-/// Judges that `value` was seen at `offset`. The caller counts.
+/// Checks a sighting of `value` at `offset`. The caller counts the check.
 pub(crate) fn judge(
     partition: usize,
     (value, offset): (ValueId, u64),
@@ -23,6 +23,9 @@ pub(crate) fn judge(
     };
     ledger.breach(Law::Duplicate, permit, views.at, views.process, || {
         let name = views.roster.name(partition);
-        (format!("{value} of {name} stands at offsets {elsewhere} and {offset}"), views.partition_state(partition))
+        (
+            format!("{value} is duplicated in {name}, at offsets {elsewhere} and {offset}"),
+            views.partition_state(partition),
+        )
     });
 }

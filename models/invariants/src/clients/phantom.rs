@@ -1,4 +1,4 @@
-//! J-PHANTOM: a poll returns nothing that nobody sent.
+//! J-PHANTOM: a poll returns only records that were sent.
 
 use faultline_types::id::ValueId;
 
@@ -8,7 +8,7 @@ use crate::views::records::Value;
 
 pub(crate) const SOURCE: &str = "own; Jepsen's version log presumes it";
 
-/// Judges that `id` was polled at `offset`. The caller counts.
+/// Checks a poll of `id` at `offset`. The caller counts the check.
 pub(crate) fn judge(
     partition: usize,
     (id, offset): (ValueId, u64),

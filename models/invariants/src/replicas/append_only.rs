@@ -1,5 +1,5 @@
-//! R-LEADER-APPEND-ONLY: a leader never cuts its log and appends at its end, in its own epoch; what a follower appends is what
-//! the leader of the record's epoch appended there, so that epoch and offset name one record.
+//! R-LEADER-APPEND-ONLY: a leader never truncates its log and appends only at its end, in its own epoch. A follower
+//! appends the same records as the leader of their epoch, so an epoch and offset identify one record.
 
 use faultline_types::id::ValueId;
 use faultline_types::observation::{ReplicaRole, TruncateReason};
@@ -10,7 +10,7 @@ use crate::views::epoch_logs::Comparison;
 
 pub(crate) const SOURCE: &str = "own, Raft's LeaderAppendOnly; KAFKA-13207";
 
-/// Judges an append before it is taken into the views.
+/// Checks an append before it is added to the views.
 pub(crate) fn on_append(
     partition: usize,
     broker: usize,
@@ -27,14 +27,17 @@ pub(crate) fn on_append(
                 return;
             }
             let led =
-                reign.map_or_else(|| "does not lead".to_owned(), |reign| format!("leads in epoch {}", reign.epoch));
+                reign.map_or_else(|| "is not the leader".to_owned(), |reign| format!("leads in epoch {}", reign.epoch));
             format!("appended at offset {base_offset} in epoch {epoch}, but its log ends at {leo} and it {led}")
         }
         ReplicaRole::Follower => match views.epoch_logs.compare(partition, epoch, base_offset, values) {
             Comparison::Same | Comparison::Unknown => return,
             Comparison::Differs(offset, named) => {
                 let named = named.map_or_else(|| "none".to_owned(), |value| value.to_string());
-                format!("took a record of epoch {epoch} at offset {offset}; the leader of that epoch appended {named}")
+                format!(
+                    "replicated a different record at offset {offset} of epoch {epoch}; that epoch's leader \
+                     appended {named}"
+                )
             }
         },
     };
@@ -45,7 +48,7 @@ pub(crate) fn on_append(
     });
 }
 
-/// Judges a truncation.
+/// Checks a truncation.
 pub(crate) fn on_truncate(
     partition: usize,
     (from, to): (u64, u64),
@@ -60,7 +63,7 @@ pub(crate) fn on_truncate(
     if role == ReplicaRole::Leader {
         ledger.breach(Law::LeaderAppendOnly, None, views.at, views.process, || {
             let name = views.roster.name(partition);
-            let what = format!("{}, leader of {name}, cut its log from {from} to {to}", views.who());
+            let what = format!("{}, leader of {name}, truncated its log from offset {from} to {to}", views.who());
             (what, format!("reason {reason:?}; {}", views.partition_state(partition)))
         });
     }

@@ -7,7 +7,7 @@ use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "hachikuji/kafka-specification, LeaderInIsr";
 
-/// Judges a new stored state.
+/// Checks a new stored state.
 pub(crate) fn judge(partition: usize, now: &LeaderAndIsr, views: Views<'_>, ledger: &mut Ledger) {
     let Some(leader) = now.leader else { return };
     ledger.judged(Law::LeaderInIsr, 1);

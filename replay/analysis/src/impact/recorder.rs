@@ -81,14 +81,14 @@ impl Recorder {
         Self { clusters: Apart::new(&deployment, cluster), clients: Clients::new(scenario, &deployment, start) }
     }
 
-    /// Takes an observation. They must come in the order of time.
+    /// Handles an observation. Observations must arrive in time order.
     pub fn observe(&mut self, seen: &Observed) {
         self.clients.observe(seen);
         self.clusters.show(seen, Cluster::observe);
     }
 
-    /// The impact of a run that ended at `now`. `clusters` holds the result of each named cluster, and is empty if there is
-    /// only an unnamed one.
+    /// The impact of a run that ended at `now`. `clusters` holds the result of each named cluster, and is empty if
+    /// there is only an unnamed one.
     pub fn finish(self, now: Instant, judgement: &Judgement, clusters: &[(String, Judgement)]) -> Impact {
         let judgement_of = |index: usize| clusters.get(index).map_or(judgement, |(_, judgement)| judgement);
         let parts = self.clusters.into_all();

@@ -3,13 +3,14 @@
 use faultline_types::id::HostId;
 use serde_json::{Value, json};
 
-use super::deeds::Deed;
+use super::deeds::ResolvedFault;
 use super::steps::parts;
 use super::{Writer, shell};
 
 /// Seconds that the cluster has to recover before the toolkit checks the hypothesis again.
 const SETTLE: u64 = 30;
-/// Runs the script, which is passed as one argument per line: that keeps it readable, and Linux limits an argument to 128 kB.
+/// Runs the script, which is passed as one argument per line: that keeps it readable, and Linux limits an argument to
+/// 128 kB.
 const LAUNCHER: &str = r#"DEV=$1 DATA=$2; shift 2; eval "$(printf '%s\n' "$@")""#;
 
 /// The directory in which hosts keep their scripts.
@@ -21,7 +22,7 @@ pub(crate) fn is_rollback(command: &str) -> bool {
 }
 
 /// Writes the file.
-pub(super) fn write(writer: &mut Writer<'_>, deeds: &[Deed]) -> String {
+pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String {
     let parts = parts(writer, deeds);
     let script = shell::script(writer, deeds, &parts);
     let mut arguments =

@@ -1,6 +1,7 @@
 //! The audit of a cluster: its standard failures over several seeds, and the smallest changes that meet a goal.
 //!
-//! [`failure`] derives the failures from the topology, [`change`] proposes changes for a cause, and [`search`] simulates them.
+//! [`failure`] derives the failures from the topology, [`change`] proposes changes for a cause, and [`search`]
+//! simulates them.
 
 pub mod change;
 pub mod failure;
@@ -26,7 +27,7 @@ pub struct Goal {
     /// Longest write outage. Producers in an isolated site are exempt: no cluster can serve them.
     #[serde(rename = "max_outage_ns")]
     pub max_outage: Span,
-    /// Most acknowledged records lost.
+    /// Maximum number of acknowledged records lost.
     pub max_lost: u64,
 }
 

@@ -16,7 +16,8 @@ use serde::Serialize;
 
 use super::case::Runner;
 
-/// Adds [`Metrics`] to the results of another runner, if `enabled`. Measuring costs time, which a search for violations can save.
+/// Adds [`Metrics`] to the results of another runner, if `enabled`. Measuring costs time, which a search for violations
+/// can save.
 #[derive(Clone, Copy, Debug)]
 pub struct Measured<R> {
     /// The runner.
@@ -89,7 +90,7 @@ pub struct Spread {
 }
 
 impl Spread {
-    /// The spread of values by ascending seed; `None` if there are none.
+    /// Computes the spread of `(seed, value)` pairs in ascending seed order; `None` if there are none.
     pub fn of(values: impl IntoIterator<Item = (u64, u64)>, higher_is_worse: bool) -> Option<Self> {
         let mut values: Vec<(u64, u64)> = values.into_iter().collect();
         values.sort_by_key(|(_, value)| *value);
@@ -100,7 +101,7 @@ impl Spread {
     }
 }
 
-/// Each kind of cause with its number of runs and its sentence in the first of them, the commonest first.
+/// Returns each kind of cause with its number of runs and its text in the first of them, most common first.
 pub fn causes<'a>(runs: impl IntoIterator<Item = &'a Metrics>) -> Vec<(&'a str, u64, &'a str)> {
     let mut kinds: Vec<(&str, u64, &str)> = Vec::new();
     for run in runs {

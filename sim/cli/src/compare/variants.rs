@@ -10,7 +10,7 @@ use crate::cluster::Chosen;
 use crate::repeat::Again;
 use crate::{Failure, plan};
 
-/// Most variants of one comparison.
+/// Maximum number of variants in a comparison.
 const MOST: usize = 32;
 
 type Pair = (String, String);

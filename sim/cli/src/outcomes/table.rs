@@ -89,7 +89,8 @@ impl Table {
             .filter_map(|(case, _)| self.cells().filter(|it| it.case == case).max_by_key(|it| severity(it.worst)))
     }
 
-    /// Returns the verdict: the worst status with the count of cells, then the worst cell and the conditions of the runs.
+    /// Returns the verdict: the worst status with the count of cells, then the worst cell and the conditions of the
+    /// runs.
     pub(super) fn verdict(&self) -> Vec<String> {
         let Some(worst) = self.cells().max_by_key(|it| severity(it.worst)) else {
             return vec!["No run finished.".to_owned()];
@@ -109,7 +110,7 @@ impl Table {
         lines
     }
 
-    /// Returns the statements of `cell` for one aspect, and says so if an interrupt left it incomplete.
+    /// Returns the statements of `cell` for one aspect, with a note if an interrupt left it incomplete.
     pub(super) fn lines(&self, aspect: &Aspect, cell: &Cell) -> Vec<String> {
         match cell.tally.runs() {
             0 => vec!["not run".to_owned()],

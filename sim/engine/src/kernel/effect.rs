@@ -1,4 +1,4 @@
-//! Carrying out what processes ask for.
+//! Execution of the effects that processes request.
 
 use faultline_types::id::{DiskToken, HostId, Port, ProcessId};
 use faultline_types::process::{Effect, Input, Payload, Process};
@@ -11,7 +11,7 @@ use crate::disk::{Request, Work};
 use crate::net::rule::Header;
 
 impl<P: Process> Simulation<P> {
-    /// Returns whether the process goes on.
+    /// Executes an effect. Returns whether the process is still running.
     #[inline]
     pub(super) fn carry_out(&mut self, me: ProcessId, effect: Effect<P::Message, P::Timer>) -> bool {
         let slot = &mut self.slots[usize::from(me.0)];
@@ -90,7 +90,7 @@ impl<P: Process> Simulation<P> {
     pub(super) fn on_disk(&mut self, host: HostId, round: u32) {
         let disk = &mut self.hosts[usize::from(host.0)].disk;
         let Some(request) = disk.next_done(round) else { return };
-        // The process that asked is gone; its successor numbers its requests anew.
+        // The requesting incarnation is gone, and its successor reuses the token numbers.
         if self.slots[usize::from(request.process.0)].incarnation != request.incarnation {
             return;
         }

@@ -1,8 +1,8 @@
 //! HTML report of a run, as one self-contained file.
 //!
-//! [`Collector`] observes a run and builds a [`Page`]. [`html`] embeds that as JSON next to the scripts that draw it. Names
-//! chosen by users reach the page as JSON strings and the DOM as text nodes, never as markup. [`export`] writes the same
-//! data for other tools, and [`sheet`] is the report of many runs.
+//! [`Collector`] observes a run and builds a [`Page`]. [`html`] embeds that as JSON next to the scripts that draw it.
+//! Names chosen by users reach the page as JSON strings and the DOM as text nodes, never as markup. [`export`] writes
+//! the same data for other tools, and [`sheet`] is the report of many runs.
 
 mod collector;
 mod data;
@@ -91,7 +91,7 @@ pub fn html(page: &Page) -> String {
         ("{{paint.js}}", include_str!("paint.js")),
         ("{{page.js}}", include_str!("page.js")),
     ];
-    let data = serde_json::to_string(page).expect("a page has no maps with odd keys");
+    let data = serde_json::to_string(page).expect("a page has only string keys");
     filled(include_str!("page.html"), &parts, &data)
 }
 
@@ -110,7 +110,7 @@ fn filled(template: &str, parts: &[(&str, &str)], data: &str) -> String {
 }
 
 #[test]
-fn what_users_write_stays_text() {
+fn user_text_is_not_interpreted_as_markup() {
     let name = "</script><script>alert(1)</script>{{page.js}}";
     let page = Page { title: name.to_owned(), ..Page::default() };
     let html = html(&page);

@@ -1,5 +1,5 @@
-//! What is compared of a run, taken in the same way of a real and of a simulated one: the jury of both sees no more than the observers
-//! of real hosts.
+//! The metrics that are compared. Real and simulated runs are measured in the same way: in both, the checker sees only
+//! what observers of real hosts can see.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -13,7 +13,7 @@ use faultline_run::run::Run;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::Span;
 
-/// The measures of a run.
+/// Measurements of one run.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Measures {
     /// Violated invariants.
@@ -22,7 +22,7 @@ pub(super) struct Measures {
     pub(super) numbers: BTreeMap<Metric, f64>,
 }
 
-/// A number that is taken of a run.
+/// A quantity measured in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Metric {
     Recovery,
@@ -59,7 +59,7 @@ impl Metric {
         }
     }
 
-    /// Whether it counts things; the others are times.
+    /// Returns whether the metric is a count rather than a time.
     pub(super) fn is_count(self) -> bool {
         !matches!(
             self,
@@ -74,14 +74,14 @@ impl Metric {
 }
 
 impl Measures {
-    /// Of a run on real hosts.
+    /// Measures a run on real hosts.
     pub(super) fn of_history(history: &History) -> Self {
         let mut figures = Figures::new(history.start());
         let verdict = history.judge(&mut |seen, _| figures.observe(seen));
         Self::new(&verdict.judgement, &figures.of(verdict.ended, &verdict.judgement))
     }
 
-    /// Of a simulated run, whose jury sees as much as that of the real ones.
+    /// Measures a simulated run, with the checker limited to the visibility of the real runs.
     pub(super) fn simulated(run: Run, sight: Sight) -> Self {
         let (start, quiet) = (run.start(), run.faults_end());
         let mut bench = Bench::new(run.scenario(), run.deployment(), start, sight);
@@ -103,7 +103,7 @@ impl Measures {
         Self::new(&judgement, &figures.of(ended, &judgement))
     }
 
-    /// Returns the metrics that the run has a value of.
+    /// Returns the metrics that have a value in this run.
     pub(super) fn metrics(&self) -> impl Iterator<Item = Metric> {
         self.numbers.keys().copied()
     }

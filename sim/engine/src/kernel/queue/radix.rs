@@ -1,5 +1,6 @@
-//! A radix heap (Ahuja, Mehlhorn, Orlin, Tarjan 1990): since time never runs backwards, a key lies in the bucket of the highest
-//! bit in which its time differs from the last one taken out. Keys of one moment are in one bucket, in the order of insertion.
+//! A radix heap (Ahuja, Mehlhorn, Orlin, Tarjan 1990): since time never runs backwards, a key lies in the bucket of the
+//! highest bit in which its time differs from the last one taken out. Keys of one moment are in one bucket, in the
+//! order of insertion.
 
 use std::collections::VecDeque;
 
@@ -19,7 +20,7 @@ pub(super) struct Radix {
     due: VecDeque<Key>,
     /// By the highest bit that differs from `last`.
     buckets: Vec<Vec<Key>>,
-    /// Which buckets hold something.
+    /// Bitmap of non-empty buckets.
     occupied: u64,
 }
 
@@ -47,7 +48,7 @@ impl Keys for Radix {
     }
 
     fn push(&mut self, key: Key) {
-        assert!(key.at.as_ns() >= self.last, "an event is put before one that has been taken out");
+        assert!(key.at.as_ns() >= self.last, "an event is scheduled before one that was already popped");
         self.len += 1;
         self.place(key);
     }

@@ -1,13 +1,13 @@
-//! `AdminUtils.assignReplicasToBrokers`: which brokers hold the partitions of a new topic.
+//! `AdminUtils.assignReplicasToBrokers`: replica assignment for a new topic.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_types::id::BrokerId;
 use faultline_types::random::Random;
 
-/// Spreads `partitions` times `factor` replicas over `brokers` (in rising order of id), leaders round robin from a random
-/// start, the other replicas at a distance that grows with each round. If every broker has a rack, the replicas of a
-/// partition are spread over the racks as well. `None` if only some brokers have one (`AdminOperationException`).
+/// Spreads `partitions` times `factor` replicas over `brokers` (in rising order of id), leaders round robin from a
+/// random start, the other replicas at a distance that grows with each round. If every broker has a rack, the replicas
+/// of a partition are spread over the racks as well. `None` if only some brokers have one (`AdminOperationException`).
 ///
 /// # Panics
 /// If `factor` is zero or larger than the number of brokers.
@@ -41,7 +41,7 @@ pub(super) fn assign(
     Some(assignment.collect())
 }
 
-/// `replicaIndex`: the `index`-th follower's place, never the leader's own.
+/// Returns the position of the `index`-th follower, which is never the leader's (`replicaIndex`).
 fn place(leader: usize, shift: usize, index: usize, brokers: usize) -> usize {
     (leader + 1 + (shift + index) % (brokers - 1)) % brokers
 }
