@@ -1,0 +1,426 @@
+#!/usr/bin/env python3
+"""Measure the manual's tables and retake its screenshot.
+
+Each table replaces the text between `<!-- NAME -->` and `<!-- end of NAME -->` in its page, and names the build and
+the hardware that produced it. Pass a release build. All parts together take about 12 CPU minutes.
+"""
+
+import argparse
+import json
+import os
+import platform
+import re
+import shlex
+import shutil
+import statistics
+import subprocess
+import sys
+import tempfile
+import textwrap
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+Json = dict[str, Any]
+
+REPOSITORY = Path(__file__).resolve().parent.parent
+VERDICTS = ("pass", "degraded", "fail")
+# Exit status 1 reports a violation, which is a result like any other.
+RESULT_STATUSES = (0, 1)
+
+# The known bugs of ZooKeeper mode that `sim defects list` marks E or M, without those of MirrorMaker.
+HUNTED = """
+    hw-truncation epoch-query-too-coarse isr-join-at-lagging-hw skip-truncation-same-leader fetch-without-epoch
+    diverging-fetch-counts-as-progress truncate-after-role-change hw-before-truncation list-offsets-not-monotonic
+    reset-to-start-on-out-of-range unclean-election-default no-min-isr cached-zk-version isr-write-reply-lost
+    soft-failure-late-isr-write unfenced-controller-writes zombie-adopts-new-epoch resigned-controller-still-listens
+    resign-then-see-own-node resign-on-auth-event session-callback-blocks-session wait-for-own-ephemeral
+    registration-gives-up lost-registration no-broker-generation new-leader-ack-before-sync
+    last-zxid-from-diff-header retained-database sync-thread-survives-shutdown reorder-with-one-in-flight
+    unordered-coordinator-load consumer-blind-to-truncation
+"""
+# Name, data file and number of seeds. The seeds are those of `.ci/run`.
+VALIDATED = (
+    ("ZooKeeper 3.8.0", "zookeeper-3.8.0", 50),
+    ("Kafka 3.6.2 with ZooKeeper", "kafka-3.6.2", 50),
+    ("MirrorMaker 3.6.2", "mirror-maker-3.6.2", 20),
+    ("KRaft mode, 4.1.1 and 3.6.2", "kraft-4.1.1", 10),
+)
+
+
+class MeasurementError(Exception):
+    """A command failed, or a page has no place for its table."""
+
+
+@dataclass(frozen=True)
+class Output:
+    """Standard output and resource usage of one command."""
+
+    text: str
+    cpu_seconds: float
+    peak_mib: float
+
+    def lines(self, kind: str) -> list[Json]:
+        """Return the JSON lines of one `type`."""
+        return [line for line in map(json.loads, self.text.splitlines()) if line["type"] == kind]
+
+    def line(self, kind: str) -> Json:
+        """Return the only JSON line of one `type`."""
+        (line,) = self.lines(kind)
+        return line
+
+
+@dataclass(frozen=True)
+class Session:
+    """The program under measurement, and the directory whose pages are rewritten."""
+
+    program: Path
+    root: Path
+    scratch: Path
+    quick: bool
+    within: int
+
+    def sim(self, command: str, *paths: Path) -> Output:
+        """Run the program in the scratch directory. `paths` follow the words of `command`."""
+        words = [str(self.program), *shlex.split(command), *map(str, paths)]
+        with tempfile.TemporaryFile("w+") as out, tempfile.TemporaryFile("w+") as errors:
+            with subprocess.Popen(words, cwd=self.scratch, stdout=out, stderr=errors) as process:
+                _, status, usage = os.wait4(process.pid, 0)
+                process.returncode = os.waitstatus_to_exitcode(status)
+            if process.returncode not in RESULT_STATUSES:
+                errors.seek(0)
+                raise MeasurementError(f"{shlex.join(words)} exited with {process.returncode}:\n{errors.read()}")
+            out.seek(0)
+            # `ru_maxrss` is in bytes on macOS and in KiB elsewhere.
+            peak_mib = usage.ru_maxrss / (2**20 if sys.platform == "darwin" else 2**10)
+            return Output(out.read(), usage.ru_utime + usage.ru_stime, peak_mib)
+
+    def summaries(self, arguments: str, seeds: int) -> list[Json]:
+        """Run a scenario to its end with each seed, and return the `summary` lines."""
+        command = f"run {arguments} --keep-going --format json --no-observations"
+        return [self.sim(f"{command} --seed {seed}").line("summary") for seed in range(seeds)]
+
+    def publish(self, page: str, name: str, body: str, method: str) -> None:
+        """Replace a marked block with `body` and a sentence on how it was measured."""
+        build = self.sim("--version").text.strip()
+        source = paragraph(f"{method} Measured with {build} on {hardware()}.")
+        path = self.root / page
+        before, begin, rest = path.read_text(encoding="utf-8").partition(f"<!-- {name} -->\n")
+        _, end, after = rest.partition(f"<!-- end of {name} -->")
+        if not end:
+            raise MeasurementError(f"{path} has no block named {name}")
+        write_atomically(path, f"{before}{begin}{body}\n\n{source}\n{end}{after}".encode())
+        print(f"wrote {name} in {path}", flush=True)
+
+
+def write_atomically(path: Path, content: bytes) -> None:
+    """Replace a file so that an interruption leaves either the old or the new content."""
+    temporary = path.with_name(f".{path.name}.{os.getpid()}")
+    try:
+        temporary.write_bytes(content)
+        temporary.replace(path)
+    finally:
+        temporary.unlink(missing_ok=True)
+
+
+def hardware() -> str:
+    """Describe this machine's processor."""
+    cpuinfo = Path("/proc/cpuinfo")
+    model = re.search(r"^model name\s*: (.+)$", cpuinfo.read_text(), re.MULTILINE) if cpuinfo.exists() else None
+    return f"{model[1] if model else platform.machine()}, {os.cpu_count()} cores"
+
+
+def paragraph(text: str) -> str:
+    """Wrap text at the manual's width."""
+    return textwrap.fill(text, 120, break_long_words=False, break_on_hyphens=False)
+
+
+def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
+    """Format a Markdown table."""
+    first, *others = (f"| {' | '.join(row)} |" for row in (head, *rows))
+    return "\n".join([first, "|---" * len(head) + "|", *others])
+
+
+def duration(nanoseconds: float | None) -> str:
+    """Format a duration. `None` stands for something that did not happen before the run ended."""
+    if nanoseconds is None:
+        return "never"
+    seconds = nanoseconds / 1e9
+    if seconds == 0:
+        return "0"
+    if seconds < 1:
+        return f"{seconds * 1000:.0f} ms"
+    if seconds < 10:
+        return f"{seconds:.1f} s"
+    minutes, rest = divmod(round(seconds), 60)
+    return f"{seconds:.0f} s" if minutes < 2 else f"{minutes} min {rest} s"
+
+
+def worst(runs: Sequence[Json], field: str) -> int | None:
+    """Return the largest value of a field, or `None` if it is null in any run."""
+    values = [run[field] for run in runs]
+    return None if None in values else int(max(values))
+
+
+def median_and_worst(runs: Sequence[Json], field: str) -> str:
+    """Format the median and, in brackets, the largest value of a duration."""
+    median = statistics.median(float("inf") if run[field] is None else run[field] for run in runs)
+    return f"{duration(None if median == float('inf') else median)} ({duration(worst(runs, field))})"
+
+
+def verdict(runs: Sequence[Json]) -> str:
+    """Format the worst verdict, with its frequency unless all runs share it."""
+    statuses: list[str] = [run["status"] for run in runs]
+    status = max(statuses, key=VERDICTS.index)
+    count = statuses.count(status)
+    return status.upper() + ("" if count == len(runs) else f" in {count} of {len(runs)}")
+
+
+def split_brain(session: Session) -> None:
+    """Measure a WAN cut for each variant of `sim outcomes`, and for three choices of settings."""
+    page, seeds = "docs/findings/split-brain.md", 1 if session.quick else 8
+    # `sim outcomes` prints no JSON, so its scenarios are run one by one.
+    scenarios = re.split(r"^(?=name: )", session.sim("outcomes --cut 30s --show").text, flags=re.MULTILINE)
+    rows = []
+    for scenario in filter(None, scenarios):
+        header = re.match(r'name: wan-cut-(.+)-30s\ndescription: (".*")\n', scenario)
+        if not header:
+            raise MeasurementError(f"unexpected scenario from `sim outcomes --show`: {scenario[:80]}")
+        (session.scratch / "variant.yaml").write_text(scenario, encoding="utf-8")
+        runs = session.summaries("variant.yaml", seeds)
+        split = sum(run["split_brain_ns"] > 0 for run in runs)
+        rows.append(
+            [
+                f"`{header[1]}`: {json.loads(header[2])}",
+                verdict(runs),
+                duration(worst(runs, "write_outage_ns")),
+                f"{worst(runs, 'lost_records'):,}",
+                f"{duration(worst(runs, 'split_brain_ns'))} ({split}/{seeds})" if split else "none",
+                duration(worst(runs, "recovery_ns")),
+            ]
+        )
+    head = ["variant", "verdict", "write outage", "lost records", "split brain (runs)", "recovery"]
+    method = f"Worst values of the first {seeds} seeds of the scenarios from `sim outcomes --cut 30s --show`."
+    session.publish(page, "variants", table(head, rows), method)
+
+    rows = []
+    for min_isr, acks in ((3, "all"), (2, "all"), (2, "1")):
+        settings = f"--set min.insync.replicas={min_isr} --set acks={acks}"
+        command = f"run three-zookeepers-2-1 --cut 60s {settings} --keep-going --format json --no-observations"
+        runs = []
+        for seed in range(seeds):
+            output = session.sim(f"{command} --seed {seed}")
+            runs.append(output.line("summary") | {"total": output.line("figures")["figures"]["longest_outage"]})
+        rows.append([str(min_isr), acks, duration(worst(runs, "total")), f"{worst(runs, 'lost_records'):,}"])
+    head = ["`min.insync.replicas`", "`acks`", "total outage", "lost records"]
+    method = f"Worst values of the first {seeds} seeds of `sim run three-zookeepers-2-1 --cut 60s`."
+    session.publish(page, "settings", table(head, rows), method)
+
+
+def incidents(session: Session) -> None:
+    """Measure the built-in scenarios of full disks, kills and restarts."""
+    seeds = 1 if session.quick else 4
+    rows = []
+    for name in ("skewed-disk-full", "kill-everything", "power-loss-everywhere", "rolling-restart"):
+        runs = session.summaries(name, seeds)
+        outage, recovery = (duration(worst(runs, field)) for field in ("write_outage_ns", "recovery_ns"))
+        rows.append([f"`{name}`", outage, f"{worst(runs, 'lost_records'):,}", recovery])
+    body = table(["scenario", "write outage", "lost records", "recovery"], rows)
+    session.publish(
+        "docs/findings/crashes.md", "incidents", body, f"Worst values of the first {seeds} seeds of `sim run`."
+    )
+
+
+def rto_rpo(session: Session) -> None:
+    """Measure each disaster recovery strategy when a site is destroyed."""
+    options = "--seeds 0..1 --strategy stretch" if session.quick else "--seeds 0..10"
+    rows = []
+    for disaster, link in (("site-destroyed", "healthy"), ("narrow-line-then-destroyed", "bandwidth-limited")):
+        lines = session.sim(f"dr --disaster {disaster} {options} --format json").lines("disaster")
+        for strategy in dict.fromkeys(line["strategy"] for line in lines):
+            runs = [line for line in lines if line["strategy"] == strategy]
+            rto, rpo = (median_and_worst(runs, field) for field in ("rto_ns", "rpo_ns"))
+            rows.append([f"`{strategy}`", link, rto, rpo, f"{worst(runs, 'lost'):,}"])
+    body = table(["strategy", "link before the disaster", "RTO", "RPO", "most records lost"], rows)
+    method = (
+        f"Median and, in brackets, worst value of `sim dr {options}` with the disasters `site-destroyed` and "
+        "`narrow-line-then-destroyed`."
+    )
+    session.publish("docs/findings/rto-rpo.md", "strategies", body, method)
+
+
+def validation(session: Session) -> None:
+    """Compare the models with the measured runs of real clusters."""
+    rows = []
+    for system, data, full_seeds in VALIDATED[:1] if session.quick else VALIDATED:
+        seeds = 2 if session.quick else full_seeds
+        output = session.sim(f"fidelity --seeds {seeds} --format json --data", REPOSITORY / f"sim/data/{data}.jsonl")
+        cases = output.lines("case")
+        findings = [finding["agree"] for case in cases for finding in case["findings"]]
+        baseline = [f"{len(findings) * (1 - chance['mean']):.0f}" for chance in output.lines("chance")]
+        rows.append(
+            [
+                system,
+                str(sum(case["real_runs"] for case in cases)),
+                str(seeds),
+                f"{sum(findings)} of {len(findings)}",
+                baseline[0] if baseline else "too few seeds",
+                "yes" if output.line("outcome")["pass"] else "no",
+            ]
+        )
+    head = ["system", "real runs", "seeds per case", "findings that agree", "baseline", "explained by chance"]
+    method = "From `sim fidelity --data sim/data/FILE --seeds N`."
+    session.publish("docs/findings/validation.md", "agreement", table(head, rows), method)
+
+
+def bug_search(session: Session) -> None:
+    """Fuzz with one known bug enabled at a time, and shrink its first failure."""
+    defects = ["no-min-isr", "fetch-without-epoch"] if session.quick else HUNTED.split()
+    within = 8 if session.quick else session.within
+    options = f"--within {within} --rate 20"
+    rows, missed = [], []
+    for defect in defects:
+        # `sim defects hunt` prints no JSON, so the results come from the replay file of its first failure.
+        session.sim(f"defects hunt {defect} {options} --at-least 1 --shrink 0s --out hunts")
+        record = session.scratch / "hunts" / f"{defect}.flt"
+        if not record.exists():
+            missed.append(f"`{defect}`")
+            continue
+        shrunk = session.sim("shrink --runs 150 --format json", record).line("shrunk")
+        faults, hosts = ("→".join(shrunk["figures"][size]) for size in ("faults", "hosts"))
+        rows.append([f"`{defect}`", shrunk["law"], str(seed_of(session, record) + 1), faults, hosts])
+    result = f"The search found {len(rows)} of {len(defects)} bugs within {within:,} schedules each."
+    if missed:
+        result += f" It did not find {', '.join(missed)}."
+    head = ["known bug", "violated invariant", "first failing schedule", "faults", "hosts"]
+    method = f"From `sim defects hunt {options}` and `sim shrink --runs 150`."
+    session.publish("docs/findings/bug-search.md", "hunts", f"{table(head, rows)}\n\n{paragraph(result)}", method)
+
+
+def seed_of(session: Session, record: Path) -> int:
+    """Return the seed of a replay file, which `sim report` puts into the name of its output file."""
+    session.sim("report --as csv", record)
+    (report,) = session.scratch.glob("*.csv")
+    report.unlink()
+    return int(report.stem.rpartition("-")[2])
+
+
+def sized_cluster(brokers: int, partitions: int, seconds: int) -> Json:
+    """Return a scenario with a cluster of the given size in two sites, and one cut of 10 s."""
+    sites = ("a", "b")
+    hosts = {f"kafka{n}": {"site": sites[n % 2]} for n in range(1, brokers + 1)}
+    hosts |= {f"zk{n}": {"site": sites[n % 2]} for n in (1, 2, 3)} | {"app": {"site": "b"}}
+    return {
+        "topology": {"sites": sites, "hosts": hosts, "links": [{"between": sites, "delay": "15ms"}]},
+        "cluster": {
+            "zookeeper": {"servers": {n: {"host": f"zk{n}"} for n in (1, 2, 3)}},
+            "kafka": {"brokers": {n: {"host": f"kafka{n}"} for n in range(1, brokers + 1)}},
+        },
+        "workload": {
+            "topics": partitions // 10,
+            "partitions": 10,
+            "replication_factor": 3,
+            "records_per_second": 100,
+            "producers": [{"host": "app"}],
+            "consumers": [{"host": "app"}],
+        },
+        "phases": {"faults": f"{seconds}s"},
+        "schedule": {"faults": [{"at": "10s", "for": "10s", "fault": "cut", "between": sites}]},
+    }
+
+
+def performance(session: Session) -> None:
+    """Measure the cost of single runs by size, and the speed of fuzzing."""
+    page = "docs/findings/performance.md"
+    sizes = [(4, 100, 60), (64, 100, 60), (256, 100, 60), (4, 1_000, 60), (4, 10_000, 60), (4, 100, 3_600)]
+    rows = []
+    for size in sizes[:2] if session.quick else sizes:
+        (session.scratch / "sized.yaml").write_text(json.dumps(sized_cluster(*size)), encoding="utf-8")
+        output = session.sim("run sized.yaml --keep-going --format json --no-observations")
+        cost = [f"{output.line('end')['events']:,}", f"{output.cpu_seconds:.2f} s", f"{output.peak_mib:,.0f} MiB"]
+        rows.append([f"{size[0]}", f"{size[1]:,}", f"{size[2]:,} s", *cost])
+    head = ["brokers", "partitions", "fault phase", "events", "CPU time", "peak memory"]
+    method = "One `sim run` each, with ZooKeeper, 100 records/s, replication factor 3 and one cut of 10 s."
+    session.publish(page, "runs", table(head, rows), method)
+
+    options = f"--seeds 0..{2 if session.quick else 96} --duration 120s --topics 1 --partitions 10 --rate 100 --jobs 1"
+    rows = []
+    for scenario in ("stretch-cluster", "kraft-stretch-cluster"):
+        cpu_seconds = session.sim(f"fuzz --scenario {scenario} {options} --json fuzz.json").cpu_seconds
+        result = json.loads((session.scratch / "fuzz.json").read_text(encoding="utf-8"))
+        speeds = [f"{result['schedules'] / cpu_seconds:.1f}", f"{result['virtual_ns'] / 1e9 / cpu_seconds:,.0f}"]
+        rows.append([f"`{scenario}`", *speeds])
+    head = ["`--scenario`", "schedules per CPU second", "virtual seconds per CPU second"]
+    session.publish(page, "campaigns", table(head, rows), f"From `sim fuzz {options}`.")
+
+
+def screenshot(session: Session) -> None:
+    """Retake the picture of the HTML report."""
+    names = (os.environ.get("CHROMIUM"), "chromium", "chromium-browser", "google-chrome")
+    browser = next((path for name in names if name and (path := shutil.which(name))), None)
+    if not browser:
+        print("skipped: the screenshot needs Chromium on the PATH or in CHROMIUM")
+        return
+    command = "report two-sites-witness --seed 0"
+    session.sim(f"{command} -o run.html")
+    picture = session.scratch / "run.png"
+    flags = [
+        "--headless",
+        "--disable-gpu",
+        "--hide-scrollbars",
+        "--no-first-run",
+        "--disable-background-networking",
+        "--disable-component-update",
+        # The report is self-contained, so the browser needs no network.
+        "--host-resolver-rules=MAP * ~NOTFOUND",
+        "--window-size=1440,1360",
+        "--virtual-time-budget=5000",
+        f"--user-data-dir={session.scratch / 'browser'}",
+        f"--screenshot={picture}",
+    ]
+    if os.geteuid() == 0:
+        flags.append("--no-sandbox")  # Chromium's sandbox does not start as root.
+    url = (session.scratch / "run.html").as_uri()
+    done = subprocess.run([browser, *flags, url], capture_output=True, text=True, timeout=300, check=False)
+    if not picture.exists():
+        raise MeasurementError(f"{browser} took no screenshot:\n{done.stderr}")
+    write_atomically(session.root / "docs/report.png", picture.read_bytes())
+    body = "![HTML report of a network partition between two data centres with a witness](../report.png)"
+    session.publish("docs/guides/reports.md", "screenshot", body, f"From `sim {command}`.")
+
+
+PARTS: dict[str, Callable[[Session], None]] = {
+    "performance": performance,
+    "split-brain": split_brain,
+    "incidents": incidents,
+    "rto-rpo": rto_rpo,
+    "screenshot": screenshot,
+    "validation": validation,
+    "bug-search": bug_search,
+}
+
+
+def main() -> int:
+    """Run the selected parts and return the exit status."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("sim", type=Path, help="the program to measure, such as target/release/sim")
+    parser.add_argument("--only", nargs="+", choices=PARTS, default=list(PARTS), help="run only these parts")
+    parser.add_argument("--within", type=int, default=512, metavar="N", help="schedules per bug (default: 512)")
+    parser.add_argument("--quick", action="store_true", help="test this script: tiny sizes, written to target/figures")
+    arguments = parser.parse_args()
+    root = REPOSITORY / "target/figures" if arguments.quick else REPOSITORY
+    try:
+        if arguments.quick:
+            shutil.copytree(REPOSITORY / "docs", root / "docs", dirs_exist_ok=True)
+        for name in arguments.only:
+            with tempfile.TemporaryDirectory() as scratch:
+                PARTS[name](Session(arguments.sim.resolve(), root, Path(scratch), arguments.quick, arguments.within))
+    except (MeasurementError, OSError, subprocess.TimeoutExpired) as error:
+        print(f"error: {error}", file=sys.stderr)
+        return 1
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
