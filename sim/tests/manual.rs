@@ -1,4 +1,6 @@
-//! The manual tells of commands that there are, and shows what they print.
+//! Checks the manual's commands, links and sample output against the program.
+//!
+//! With `MAKE_DOCS=1`, the table of commands and the sample output are rewritten instead.
 
 #[path = "../../scenarios/tests/made/mod.rs"]
 mod made;
@@ -14,35 +16,48 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
-fn pages() -> Vec<(String, String)> {
-    let docs = fs::read_dir(root().join("docs"))
-        .expect("there is a manual")
-        .map(|entry| entry.expect("it can be read").path());
-    let pages = docs.filter(|path| path.extension().is_some_and(|extension| extension == "md"));
-    let read = |path: PathBuf| (path.display().to_string(), fs::read_to_string(&path).expect("a page is text"));
-    pages.chain([root().join("README.md")]).map(read).collect()
+/// Returns the Markdown files in `directory` and its subdirectories.
+fn markdown_files(directory: &Path) -> Vec<PathBuf> {
+    let mut files = Vec::new();
+    for entry in fs::read_dir(directory).expect("the manual is readable") {
+        let path = entry.expect("the manual is readable").path();
+        if path.is_dir() {
+            files.extend(markdown_files(&path));
+        } else if path.extension().is_some_and(|extension| extension == "md") {
+            files.push(path);
+        }
+    }
+    files
 }
 
-/// The blocks of a page in that language.
+/// Returns the path and text of every page.
+fn pages() -> Vec<(String, String)> {
+    let mut paths = markdown_files(&root().join("docs"));
+    paths.extend(["README.md", "CHANGELOG.md"].map(|name| root().join(name)));
+    let read = |path: PathBuf| (path.display().to_string(), fs::read_to_string(&path).expect("a page is text"));
+    paths.into_iter().map(read).collect()
+}
+
+/// Returns the page's code blocks in the given language.
 fn blocks<'a>(page: &'a str, language: &'a str) -> impl Iterator<Item = &'a str> {
     let fences = page.split("\n```").skip(1).step_by(2);
     fences.filter_map(move |block| block.strip_prefix(language)?.strip_prefix('\n'))
 }
 
-/// What is typed after the program's name, in the shell blocks of a page.
+/// Returns the arguments of each `sim` command in the page's shell blocks.
 fn typed(page: &str) -> Vec<Vec<String>> {
     let lines = blocks(page, "sh").flat_map(str::lines);
     let command = |line: &str| {
         let words = line.strip_prefix("sim ").or_else(|| line.split_once("-p sim -- ").map(|(_, words)| words))?;
         let words = words.split([';', '|', '>', '&']).next().unwrap_or(words);
-        // A comment goes, as in a shell.
+        // `shlex` drops a trailing comment.
         shlex::split(words)
     };
     lines.filter_map(command).collect()
 }
 
 #[test]
-fn every_command_of_the_manual_is_one() {
+fn every_command_in_the_manual_parses() {
     let mut count = 0;
     for (page, text) in pages() {
         for words in typed(&text) {
@@ -54,31 +69,68 @@ fn every_command_of_the_manual_is_one() {
     assert!(count >= 20, "only {count} commands were found");
 }
 
+/// Returns the anchor that GitHub generates for each heading of the page.
+fn anchors(page: &str) -> Vec<String> {
+    let prose = page.split("\n```").step_by(2).flat_map(str::lines);
+    let anchor = |heading: &str| {
+        let title = heading.trim_start_matches('#').trim().to_lowercase().replace(' ', "-");
+        title.chars().filter(|c| c.is_alphanumeric() || matches!(c, '-' | '_')).collect()
+    };
+    prose.filter(|line| line.starts_with('#')).map(anchor).collect()
+}
+
 #[test]
-fn every_link_of_the_manual_leads_somewhere() {
+fn every_link_in_the_manual_resolves() {
     for (page, text) in pages() {
         let targets = text.split("](").skip(1).filter_map(|rest| rest.split(')').next());
-        for target in targets.filter(|target| !target.contains("://") && !target.starts_with('#')) {
-            let file = target.split('#').next().unwrap_or(target);
-            let path = Path::new(&page).with_file_name(file);
-            assert!(path.exists(), "{page} links to {target}");
+        for target in targets.filter(|target| !target.contains("://")) {
+            let (file, anchor) = target.split_once('#').unwrap_or((target, ""));
+            let path = if file.is_empty() { PathBuf::from(&page) } else { Path::new(&page).with_file_name(file) };
+            assert!(path.exists(), "{page} links to {target}, which does not exist");
+            if !anchor.is_empty() {
+                let linked = fs::read_to_string(&path).expect("a page is text");
+                let found = anchors(&linked).iter().any(|heading| heading == anchor);
+                assert!(found, "{page} links to {target}, but there is no such heading");
+            }
         }
     }
 }
 
-#[test]
-fn the_readme_shows_what_a_run_prints() {
-    let readme = fs::read_to_string(root().join("README.md")).expect("there is a readme");
-    let shown = blocks(&readme, "text").next().expect("it shows a run");
-    let folder = tempfile::tempdir().expect("a temporary folder can be made");
-    let mut run = Command::new(env!("CARGO_BIN_EXE_sim"));
-    run.current_dir(folder.path()).args(["run", "hw-truncation", "--seed", "1"]);
-    let printed = String::from_utf8(run.output().expect("the binary runs").stdout).expect("output is UTF-8");
-    assert!(printed.starts_with(shown.trim_end()), "README.md shows\n{shown}\nbut it prints\n{printed}");
+/// Runs the command in the first line of a `console` block, and returns the block with as many lines of current output.
+fn refreshed(block: &str) -> String {
+    let (prompt, shown) = block.split_once('\n').expect("a console block has a command and its output");
+    let words = prompt.strip_prefix("$ sim ").and_then(shlex::split).expect("a console block starts with `$ sim`");
+    let directory = tempfile::tempdir().expect("a temporary directory can be created");
+    let run = Command::new(env!("CARGO_BIN_EXE_sim")).current_dir(directory.path()).args(words).output();
+    let printed = String::from_utf8(run.expect("the binary runs").stdout).expect("output is UTF-8");
+    let count = shown.lines().count();
+    let lines: Vec<&str> = printed.lines().take(count).collect();
+    assert_eq!(lines.len(), count, "`{prompt}` printed too few lines");
+    format!("{prompt}\n{}", lines.join("\n"))
 }
 
 #[test]
-fn the_gate_runs_the_test_command_of_the_readme() {
+fn sample_output_is_what_the_program_prints() {
+    let mut count = 0;
+    for (page, text) in pages() {
+        let mut current = text.clone();
+        for block in blocks(&text, "console") {
+            count += 1;
+            let printed = refreshed(block);
+            if std::env::var_os("MAKE_DOCS").is_none() {
+                assert_eq!(block, printed, "{page} is out of date; run this test with MAKE_DOCS=1 to update it");
+            }
+            current = current.replace(block, &printed);
+        }
+        if current != text {
+            fs::write(&page, current).expect("the page is writable");
+        }
+    }
+    assert!(count >= 3, "only {count} samples were found");
+}
+
+#[test]
+fn ci_runs_the_test_command_of_the_readme() {
     let read = |path: &str| fs::read_to_string(root().join(path)).expect("it is part of the project");
     let readme = read("README.md");
     let commands = blocks(&readme, "sh").next().expect("it begins with commands").lines();
@@ -87,7 +139,7 @@ fn the_gate_runs_the_test_command_of_the_readme() {
     assert!(test.starts_with("cargo test") && read(".ci/run").lines().any(|line| line == test), "{test}");
 }
 
-/// Every command that does something, by what is typed.
+/// Appends a table row for each visible leaf command.
 fn commands(command: &clap::Command, typed: &str, table: &mut String) {
     let typed = format!("{typed} {}", command.get_name()).trim().to_owned();
     let inner: Vec<_> = command.get_subcommands().filter(|inner| !inner.is_hide_set()).collect();
@@ -109,17 +161,17 @@ fn commands(command: &clap::Command, typed: &str, table: &mut String) {
 }
 
 #[test]
-fn the_table_of_commands_is_that_of_the_program() {
+fn the_table_of_commands_matches_the_program() {
     let mut table = "| command | what it does |\n|---|---|\n".to_owned();
     commands(&Cli::command(), "", &mut table);
-    made::is_made("commands.md", "commands", &table);
+    made::is_made("reference/commands.md", "commands", &table);
 }
 
 #[test]
-fn shells_and_man_learn_every_command() {
-    let folder = tempfile::tempdir().expect("a temporary folder can be made");
+fn completions_and_man_pages_cover_the_commands() {
+    let directory = tempfile::tempdir().expect("a temporary directory can be created");
     let sim = |words: &[&str]| {
-        let run = Command::new(env!("CARGO_BIN_EXE_sim")).current_dir(folder.path()).args(words).output();
+        let run = Command::new(env!("CARGO_BIN_EXE_sim")).current_dir(directory.path()).args(words).output();
         let run = run.expect("the binary runs");
         (run.status.code(), String::from_utf8(run.stdout).expect("output is UTF-8"))
     };
@@ -128,9 +180,13 @@ fn shells_and_man_learn_every_command() {
         assert!(status == Some(0) && script.contains("outcomes") && script.contains("keep-going"), "{shell}: {script}");
     }
     assert!(sim(&["completions", "bash", "--name", "faultline"]).1.contains("_faultline"));
-    assert_eq!(sim(&["completions", "bash", "--name", "x; rm y"]), (Some(2), String::new()), "a script would run that");
+    assert_eq!(
+        sim(&["completions", "bash", "--name", "x; rm y"]),
+        (Some(2), String::new()),
+        "a shell would execute it"
+    );
     assert_eq!(sim(&["man", "pages"]).0, Some(0));
-    let page = fs::read_to_string(folder.path().join("pages/sim-run.1")).expect("there is a page for each command");
+    let page = fs::read_to_string(directory.path().join("pages/sim-run.1")).expect("there is a page for each command");
     assert!(page.contains("keep\\-going"), "{page}");
-    assert_eq!(sim(&["man", "pages/sim-run.1/below"]).0, Some(2), "no folder can be made in a file");
+    assert_eq!(sim(&["man", "pages/sim-run.1/below"]).0, Some(2), "a file cannot contain a directory");
 }
