@@ -1,4 +1,4 @@
-//! Events a second with the models in place: the ensemble alone, and the whole stretch cluster with its laws.
+//! Events per second with the models: the ensemble alone, and the whole stretch cluster with its invariants.
 
 use std::hint::black_box;
 use std::ops::ControlFlow;
@@ -13,7 +13,7 @@ use scenarios::schedule::Schedule;
 use sim::run::{Finished, Run};
 
 const SEED: u64 = 7;
-/// Half of it is warm-up, in which elections, the creation of a hundred partitions and the first records fall.
+/// Virtual length of a run. Half is warm-up, with the elections, the creation of 100 partitions and the first records.
 const LENGTH: Span = Span::from_secs(60);
 
 fn zookeeper(criterion: &mut Criterion) {
@@ -25,7 +25,7 @@ fn zookeeper(criterion: &mut Criterion) {
     group.finish();
 }
 
-/// Runs as the command line does, jury included, and breaks off at [`LENGTH`].
+/// Runs as the command line does, including the checker, and stops at [`LENGTH`].
 fn run(scenario: &Scenario, schedule: &Schedule, seed: u64) -> Finished {
     let until = |checkpoint: Checkpoint| {
         if checkpoint.at < Instant::ZERO + LENGTH { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }

@@ -1,4 +1,4 @@
-//! Messages a second of the engine alone, on W1, beside those of turmoil and nexosim.
+//! Messages per second of the engine alone on W1, compared with turmoil and nexosim.
 
 use std::hint::black_box;
 
@@ -11,10 +11,10 @@ fn measure(group: &mut BenchmarkGroup<'_, WallTime>, name: &str, run: impl Fn(u6
     group.bench_function(name, |bencher| bencher.iter(|| run(black_box(1))));
 }
 
-/// Like for like: thirty virtual seconds of the same workload. Ratios are to be taken here.
+/// Runs the same 30 virtual seconds on each engine. Take ratios from this group.
 fn side_by_side(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("w1-30s");
-    // Turmoil takes a third of a second a run; flat sampling runs it once a sample.
+    // Turmoil takes a third of a second per run; flat sampling runs it once per sample.
     group.sample_size(10).sampling_mode(SamplingMode::Flat);
     run(1, Transport::Datagram, TENTH).assert_complete(TENTH);
     measure(&mut group, "datagrams", |seed| run(seed, Transport::Datagram, TENTH));
@@ -26,7 +26,7 @@ fn side_by_side(criterion: &mut Criterion) {
     group.finish();
 }
 
-/// W1 as it is defined, on our engine.
+/// Runs the full W1 on our engine.
 fn whole(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("w1");
     group.sample_size(20);

@@ -1,7 +1,7 @@
 //! A ZooKeeper ensemble alone: four servers on two sites, 15 ms apart, and a client that writes every 50 ms.
 //!
-//! The servers elect, the client opens a session and creates a node; from then on it replaces the node's content. Each write
-//! is a proposal to three followers, an fsync at every server, acknowledgements and commits.
+//! The servers elect a leader. The client opens a session, creates a znode and then keeps replacing its data. Each
+//! write is a proposal to three followers, an fsync on every server, acknowledgements and commits.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -23,16 +23,16 @@ use sim::kernel::{HostSpec, LOOPBACK, ProcessSpec, RestartPolicy, Simulation, Si
 use sim::net::tcp::TcpConfig;
 use sim::net::topology::{LinkProfile, Site, SiteGraph};
 
-/// Servers; the client is the process after them.
+/// Number of servers. The client has the next process id.
 pub const SERVERS: u8 = 4;
 /// Virtual length of a run.
 pub const LENGTH: Span = Span::from_secs(30);
-/// Between writes.
+/// Interval between writes.
 pub const WRITE: Span = Span::from_ms(50);
 
 const CLIENT: u16 = SERVERS as u16;
 const SESSION_TIMEOUT: Span = Span::from_secs(18);
-/// When the writes begin: the ensemble has elected by then.
+/// Time of the first write; a leader has been elected by then.
 const WRITES_AFTER: Span = Span::from_secs(2);
 
 /// The client.
@@ -93,7 +93,7 @@ impl Writer {
     }
 }
 
-/// The world has no timer of this process's own; it borrows the one by which applications act.
+/// The models have no timer for this process, so it borrows the Kafka application timer.
 const NEXT_WRITE: Timer = Timer::Kafka(kafka::Timer::Client(ClientTimer::Application));
 
 /// A server or the client.
@@ -130,7 +130,7 @@ impl Process for Member {
     }
 }
 
-/// The ensemble before its start.
+/// Builds the ensemble without starting it.
 pub fn simulation(seed: u64) -> Simulation<Member> {
     let ensemble: Arc<BTreeMap<Sid, ProcessId>> =
         Arc::new((0..SERVERS).map(|id| (Sid(id + 1), ProcessId(id.into()))).collect());
@@ -175,22 +175,22 @@ pub fn simulation(seed: u64) -> Simulation<Member> {
     })
 }
 
-/// What came of a run.
+/// The result of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Outcome {
-    /// Inputs that processes were given.
+    /// Inputs delivered to processes.
     pub delivered: u64,
-    /// Writes that the client knows to have happened.
+    /// Writes acknowledged to the client.
     pub written: u64,
-    /// Of the whole run.
+    /// Fingerprint of the whole run.
     pub fingerprint: u64,
 }
 
 impl Outcome {
-    /// Holds a run against the writes that are due in it.
+    /// Asserts that the run completed the expected number of writes.
     ///
     /// # Panics
-    /// If more than the writes of a tenth of a second are missing.
+    /// If the count is off by more than two writes (0.1 s).
     pub fn assert_complete(&self) {
         let due = LENGTH.saturating_sub(WRITES_AFTER).as_ns() / WRITE.as_ns();
         assert!(self.written.abs_diff(due) <= 2, "{self:?}, {due} writes were due");
@@ -209,7 +209,7 @@ pub fn run(seed: u64) -> Outcome {
 }
 
 #[test]
-fn the_ensemble_takes_every_write() {
+fn the_ensemble_accepts_every_write() {
     let outcome = run(1);
     outcome.assert_complete();
     assert_eq!(outcome, run(1));

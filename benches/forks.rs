@@ -1,4 +1,4 @@
-//! What it costs to clone a run, and to let the clone go on for 100 virtual milliseconds: an element is such a fork.
+//! The cost of cloning a run and advancing the clone by 100 virtual milliseconds. One element is one such fork.
 //!
 //! ```text
 //! cargo bench -p benches --bench forks
@@ -16,12 +16,12 @@ use scenarios::schedule::Schedule;
 use sim::run::Run;
 
 const SEED: u64 = 7;
-/// How long a fork goes on.
+/// Virtual time by which a fork advances.
 const STRETCH: Span = Span::from_ms(100);
-/// Where it is forked: in the middle of what happens, with a history behind it.
+/// Time of the fork: mid-run, with accumulated state.
 const MOMENT: Instant = Instant::from_ns(200_000_000_000);
 
-/// Times clones alone, and forks.
+/// Measures clones and forks.
 fn measure<R: Clone>(group: &mut BenchmarkGroup<'_, WallTime>, run: &R, go_on: impl Fn(&mut R)) {
     group.throughput(Throughput::Elements(1));
     group.bench_function("clone-and-drop", |bencher| bencher.iter(|| drop(black_box(run.clone()))));
@@ -32,7 +32,7 @@ fn measure<R: Clone>(group: &mut BenchmarkGroup<'_, WallTime>, run: &R, go_on: i
             black_box(fork)
         });
     });
-    // Without the clone and the drop, but with what the clone put off.
+    // Excludes the clone and the drop, but includes the copying that the clone deferred.
     group.bench_function("go-on-100ms", |bencher| {
         bencher.iter_batched_ref(|| run.clone(), &go_on, BatchSize::SmallInput);
     });
@@ -52,7 +52,7 @@ fn engine(criterion: &mut Criterion) {
 fn stretch_cluster(criterion: &mut Criterion) {
     let scenario = scenarios::library::find("stretch-cluster").expect("it is the default").scenario();
     let mut scenario = scenario.unwrap_or_else(|errors| panic!("{errors:?}"));
-    // As it is, with 100 partitions; and as it is fuzzed.
+    // The default of 100 partitions, and the 10 that fuzzing uses.
     for partitions in [100, 10] {
         (scenario.workload.topics, scenario.workload.partitions) = (partitions / 10, 10);
         let schedule = Schedule::draw(&scenario, SEED);

@@ -1,4 +1,4 @@
-//! Event queues against each other: alone, with as many events in them as clusters of several sizes have, and under W1.
+//! Compares the event queues: alone, at the sizes that different clusters produce, and under W1.
 
 use std::hint::black_box;
 
@@ -8,14 +8,14 @@ use models::random::{Purpose, Random};
 use models::time::{Instant, Span};
 use sim::kernel::queue::{Queue, QueueKind};
 
-/// Events taken out in one measurement.
+/// Events popped per measurement.
 const EVENTS: u64 = 100_000;
 
-/// As large as an event of the kernel.
+/// A payload the size of a kernel event.
 type Payload = [u64; 4];
 
-/// The hold model: each event that is taken out puts one in, at the latency of a packet, and every other one sets a timeout
-/// far ahead and cancels the one set before, as requests and their answers do.
+/// Runs the hold model: each popped event pushes another one packet latency ahead. Every second event also sets a
+/// distant timeout and cancels an earlier one, as requests and responses do.
 fn hold(kind: QueueKind, in_flight: usize, timeouts: bool) -> u64 {
     let mut random = Random::new(1, Purpose::Process, 0);
     let mut queue: Queue<Payload> = Queue::new(kind);
@@ -45,7 +45,7 @@ fn alone(criterion: &mut Criterion) {
     for (in_flight, timeouts) in [(64, false), (64, true), (1_024, false), (1_024, true), (65_536, false)] {
         let expected = hold(QueueKind::BinaryHeap, in_flight, timeouts);
         for kind in QueueKind::ALL {
-            assert_eq!(hold(kind, in_flight, timeouts), expected, "{kind:?} hands events out in another order");
+            assert_eq!(hold(kind, in_flight, timeouts), expected, "{kind:?} pops events in a different order");
             let name = format!("{in_flight}{}", if timeouts { "-and-timeouts" } else { "" });
             group.bench_with_input(BenchmarkId::new(kind.name(), name), &kind, |bencher, kind| {
                 bencher.iter(|| hold(black_box(*kind), in_flight, timeouts));

@@ -1,4 +1,4 @@
-//! What it costs to move through the time of a five-minute run of the default scenario, in one process after the first pass.
+//! The cost of seeking within a five-minute run of the default scenario, once it has been recorded in memory.
 //!
 //! ```text
 //! cargo bench -p benches --bench travel
@@ -22,7 +22,7 @@ fn run() -> Run {
     Run::new(scenario, SEED, &schedule)
 }
 
-/// Memory of this process, in MiB; nothing where the system does not tell.
+/// Returns this process's resident memory in MiB, if the system reports it.
 fn resident_mib() -> Option<u64> {
     let status = std::fs::read_to_string("/proc/self/status").ok()?;
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
@@ -47,7 +47,7 @@ fn travel(criterion: &mut Criterion) {
             black_box(tape.head().run.now())
         });
     });
-    // Just before a snapshot is due is the farthest from one.
+    // The worst case is the step just before a snapshot.
     group.bench_function("jump-at-worst", |bencher| {
         bencher.iter(|| {
             tape.wind_to_step(0);

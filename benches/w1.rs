@@ -1,9 +1,9 @@
-//! W1, the workload by which engines are compared: 8 nodes on 2 sites and a client.
+//! W1, the workload for comparing engines: 8 nodes on 2 sites, and a client.
 //!
-//! Every node sends a heartbeat to each other node every 100 ms, and each is answered. The client sends 200 records a second
-//! to node 0, which replicates them to nodes 1, 4 and 5; each acknowledges, and on the first acknowledgement node 0 answers
-//! the client. Latency is 0.5 ms within a site and 13 to 17 ms across; for a fifth of the time the sites are cut off from each
-//! other, as a [`Plan`] says. How much is delivered does not depend on the engine.
+//! Every node sends a heartbeat to every other node each 100 ms, and gets a reply. The client sends 200 records per
+//! second to node 0, which replicates them to nodes 1, 4 and 5 and answers the client on the first acknowledgement.
+//! Latency is 0.5 ms within a site and 13 to 17 ms between sites. The sites are partitioned for a fifth of the time, as
+//! a [`Plan`] specifies. The number of delivered messages does not depend on the engine.
 
 pub mod on_nexosim;
 pub mod on_turmoil;
@@ -22,33 +22,33 @@ use sim::net::rule::Rule;
 use sim::net::tcp::TcpConfig;
 use sim::net::topology::{LinkProfile, Site, SiteGraph};
 
-/// Nodes; the client is the process after them.
+/// Number of nodes. The client has the next process id.
 pub const NODES: u16 = 8;
-/// Nodes 1, 4 and 5 replicate what node 0 leads.
+/// The followers of node 0.
 pub const FOLLOWERS: [u16; 3] = [1, 4, 5];
-/// Between heartbeats.
+/// Interval between heartbeats.
 pub const HEARTBEAT: Span = Span::from_ms(100);
-/// Between records.
+/// Interval between records.
 pub const RECORD: Span = Span::from_ms(5);
 
 const CLIENT: u16 = NODES;
 const PORT: Port = Port(1);
 
-/// How long a run takes, and what has to come of it.
+/// The length of a run and its expected counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Plan {
-    /// For how long, in virtual time, processes begin to say something. What is under way then still arrives.
+    /// Virtual time during which processes send heartbeats and records. Messages in flight at its end still arrive.
     pub length: Span,
-    /// When the sites are cut off from each other.
+    /// Start and end of the partition between the sites.
     pub cut: (Span, Span),
-    /// Datagrams that are delivered, give or take [`TOLERANCE`]: how many are under way when the cut begins, and are lost,
-    /// depends on the jitter and on how an engine rounds time.
+    /// Expected datagram deliveries, within [`TOLERANCE`]. The number lost in flight when the partition begins depends
+    /// on the jitter and on how an engine rounds time.
     pub datagrams: u64,
-    /// Records that are committed.
+    /// Expected number of committed records.
     pub records: u64,
 }
 
-/// W1 as it is defined.
+/// The full W1.
 pub const FULL: Plan = Plan {
     length: Span::from_secs(300),
     cut: (Span::from_secs(100), Span::from_secs(160)),
@@ -56,7 +56,7 @@ pub const FULL: Plan = Plan {
     records: 60_000,
 };
 
-/// A tenth of it, for engines on which the whole takes too long to be repeated.
+/// A tenth of W1, for engines that are too slow to repeat the whole.
 pub const TENTH: Plan = Plan {
     length: Span::from_secs(30),
     cut: (Span::from_secs(10), Span::from_secs(16)),
@@ -64,22 +64,22 @@ pub const TENTH: Plan = Plan {
     records: 6_000,
 };
 
-/// Added to the length of a run, for what is under way: two ways across and two within a site, with room.
+/// Extra time for messages in flight: two hops between sites and two within a site, plus a margin.
 const DRAIN: Span = Span::from_ms(50);
 
-/// See [`Plan::datagrams`].
+/// Allowed deviation from [`Plan::datagrams`].
 pub const TOLERANCE: u64 = 20;
 
-/// How processes talk.
+/// The transport between processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Transport {
-    /// In datagrams.
+    /// Datagrams.
     Datagram,
-    /// Over one connection per direction of each pair, as Kafka does.
+    /// One connection per direction of each pair, as in Kafka.
     Stream,
 }
 
-/// What is said.
+/// A message of the workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Message {
     kind: Kind,
@@ -106,12 +106,12 @@ impl Payload for Message {
     }
 }
 
-/// Why a process wakes up.
+/// A process's timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// To tell the others that it lives.
+    /// Sends a heartbeat to the other nodes.
     Heartbeat,
-    /// To send a record.
+    /// Sends a record.
     Record,
 }
 
@@ -120,16 +120,16 @@ pub enum Timer {
 pub struct Participant {
     id: u16,
     transport: Transport,
-    /// Connections that we dialled, by peer, once they are open.
+    /// Open outgoing connections, by peer.
     dialled: Vec<Option<ConnId>>,
     opening: Vec<(ConnId, u16)>,
     next_id: u32,
     /// After this many heartbeats or records the process only answers.
     last_id: u32,
-    /// Of node 0: the connection of the client, and which records it has answered.
+    /// On node 0: the client's connection, and which records have been answered.
     client: Option<ConnId>,
     answered: Vec<bool>,
-    /// Of the client: records that were committed.
+    /// On the client: the number of committed records.
     committed: u64,
 }
 
@@ -243,7 +243,8 @@ impl Process for Participant {
             Input::Datagram { from, message } => self.hear(message, Source::Process(from), ctx),
             Input::Message { conn, message } => self.hear(message, Source::Conn(conn), ctx),
             Input::Opened { conn } => {
-                let (_, peer) = self.opening.iter().find(|(c, _)| *c == conn).expect("we dialled it");
+                let (_, peer) =
+                    self.opening.iter().find(|(c, _)| *c == conn).expect("this process opened the connection");
                 self.dialled[usize::from(*peer)] = Some(conn);
             }
             Input::Timer { timer: Timer::Heartbeat, .. } => {
@@ -271,29 +272,29 @@ impl Process for Participant {
     }
 }
 
-/// Whether a process stands on the second site.
+/// Returns whether a process is on the second site.
 fn is_far(id: u16) -> bool {
     (4..NODES).contains(&id)
 }
 
-/// When a process wakes up first, and how often then. First times are spread over the first half of the period, so that no
-/// heartbeat is under way when the cut begins or ends.
+/// Returns a process's first wake-up and its period. First wake-ups are spread over the first half of the period, so
+/// that no heartbeat is in flight when the partition begins or ends.
 fn rhythm(id: u16) -> (Span, Span) {
     if id == CLIENT { (RECORD / 2, RECORD) } else { (HEARTBEAT / 16 * u64::from(id + 1), HEARTBEAT) }
 }
 
-/// How often a process wakes up in a run.
+/// Returns the number of times a process wakes up in a run.
 fn last_id(id: u16, plan: Plan) -> u32 {
     (plan.length.as_ns() / rhythm(id).1.as_ns()) as u32
 }
 
-/// Whom a process tells of itself: the other nodes, or the leader.
+/// Returns the recipients of a process's messages: the other nodes, or the leader for the client.
 fn peers(id: u16) -> impl Iterator<Item = u16> {
     let last = if id == CLIENT { 1 } else { NODES };
     (0..last).filter(move |peer| *peer != id)
 }
 
-/// W1 on our engine before its start.
+/// Builds W1 on our engine without starting it.
 pub fn simulation(seed: u64, transport: Transport, plan: Plan) -> Simulation<Participant> {
     let near = LinkProfile { delay: Span::from_us(500), ..LinkProfile::default() };
     let far = LinkProfile { delay: Span::from_ms(15), jitter: Span::from_ms(2), ..LinkProfile::default() };
@@ -320,31 +321,31 @@ pub fn simulation(seed: u64, transport: Transport, plan: Plan) -> Simulation<Par
     })
 }
 
-/// What came of a run.
+/// The result of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Outcome {
     /// Messages delivered.
     pub delivered: u64,
     /// Records that the client knows to be committed.
     pub committed: u64,
-    /// Events that the queue handed out; `None` if the engine does not tell.
+    /// Events popped from the queue; `None` if the engine does not report it.
     pub queued: Option<u64>,
-    /// Of the whole run.
+    /// Fingerprint of the whole run.
     pub fingerprint: u64,
 }
 
 impl Outcome {
-    /// Holds a run over datagrams against its plan: an engine that does less work is not measured.
+    /// Checks a datagram run against its plan, so that no engine wins by doing less work.
     ///
     /// # Panics
-    /// If the run did not deliver or commit what it has to.
+    /// If the run did not deliver or commit the expected counts.
     pub fn assert_complete(&self, plan: Plan) {
         assert!(self.delivered.abs_diff(plan.datagrams) <= TOLERANCE, "{self:?} of {plan:?}");
         assert_eq!(self.committed, plan.records, "{self:?} of {plan:?}");
     }
 }
 
-/// What the participants of a run on another engine have seen; ours keeps this itself.
+/// Counters for a run on another engine. Our engine keeps its own.
 #[derive(Default)]
 struct Tally {
     delivered: u64,
@@ -373,7 +374,7 @@ pub fn run(seed: u64, transport: Transport, plan: Plan) -> Outcome {
     run_with(QueueKind::default(), seed, transport, plan)
 }
 
-/// The same with a queue of another kind.
+/// Like [`run`], with the given event queue.
 pub fn run_with(queue: QueueKind, seed: u64, transport: Transport, plan: Plan) -> Outcome {
     let mut sim = simulation(seed, transport, plan);
     sim.use_queue(queue);
@@ -424,8 +425,8 @@ fn every_queue_gives_the_same_run() {
 
 #[test]
 fn streams_deliver_everything_at_about_one_event_a_message() {
-    // 336,000 heartbeats and replies, and 8 messages for each of 60,000 records. A cut delays them; what is
-    // said before the connections are open is not said.
+    // 336,000 heartbeats and replies, and 8 messages for each of 60,000 records. The partition only delays them, but
+    // nothing is sent before the connections are open.
     for (plan, messages) in [(FULL, 816_000), (TENTH, 81_600)] {
         let outcome = run(1, Transport::Stream, plan);
         assert!(outcome.delivered.abs_diff(messages) <= 200, "{outcome:?}");

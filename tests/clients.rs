@@ -14,7 +14,7 @@ use crate::{complaints, watch};
 const GROUP: &str = include_str!("data/kraft-group.yaml");
 const MIRROR: &str = include_str!("data/kraft-mirror.yaml");
 
-/// A scenario with replaced text, and a fault phase of that many seconds.
+/// Parses a scenario after replacing text in it, with the given faults and a fault phase of `seconds`.
 fn variant(text: &str, changes: &[(&str, &str)], seconds: u64, faults: &[&str]) -> Scenario {
     let text = changes.iter().fold(text.to_owned(), |text, (from, to)| {
         assert!(text.contains(from), "`{from}` is not in {text}");
@@ -24,7 +24,7 @@ fn variant(text: &str, changes: &[(&str, &str)], seconds: u64, faults: &[&str]) 
     Scenario::parse("variant.yaml", &text).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"))
 }
 
-/// The seconds after the warm-up at which `picks` holds, in a run that violates nothing.
+/// Returns the seconds after the warm-up at which `picks` matches an observation. The run must pass.
 fn seconds_of(scenario: &Scenario, picks: impl Fn(&Observation) -> bool) -> Vec<u64> {
     let mut moments = Vec::new();
     let finished = watch(scenario, 1, |seen| moments.extend(picks(&seen.what).then_some(seen.at)));

@@ -1,4 +1,4 @@
-//! Several clusters in one world: each is judged, told of and shrunk by itself.
+//! Several clusters in one run: each is checked, reported and shrunk separately.
 
 use std::ops::ControlFlow;
 
@@ -13,7 +13,7 @@ use sim::run::{Run, Simulator};
 
 use crate::{complaints, run, scenario};
 
-/// `two-clusters` with these faults instead of drawn ones, written as a user would.
+/// Returns `two-clusters` with these faults, in YAML, instead of random ones.
 fn with_faults(faults: &str) -> Scenario {
     let text = scenario("two-clusters").to_yaml();
     let (before, rest) = text.split_once("schedule:\n").expect("a scenario has a schedule");
@@ -23,36 +23,39 @@ fn with_faults(faults: &str) -> Scenario {
 }
 
 #[test]
-fn what_happens_to_one_cluster_is_none_of_the_others_business() {
+fn a_fault_in_one_cluster_does_not_affect_the_other() {
     let two = with_faults("{at: 10s, for: 30s, fault: kill, process: east.controller}");
     let finished = run(&two, 1);
     assert_eq!(complaints(&finished), Vec::<String>::new());
     let changed = |name: &str| {
         let judgement = finished.clusters.iter().find(|(cluster, _)| cluster == name);
-        judgement.expect("both are judged").1.coverage.controller_changed
+        judgement.expect("both are checked").1.coverage.controller_changed
     };
     assert_eq!([changed("west"), changed("east")], [false, true]);
     assert_eq!(finished.judgement.controllers_at_end, 2, "one of each");
 }
 
 #[test]
-fn a_run_is_the_same_from_wherever_it_is_seen() {
+fn a_run_is_the_same_whichever_cluster_is_primary() {
     let two = with_faults("{at: 10s, for: 9s, fault: pause, process: leader-of topic-0-0, cluster: west}");
     let fingerprint = |scenario: &Scenario| run(scenario, 3).outcome.fingerprint;
     assert_eq!(fingerprint(&two), fingerprint(&two.seen_from(ClusterId(1))));
 }
 
 #[test]
-fn a_file_says_whose_role_is_meant() {
+fn a_role_must_name_its_cluster() {
     let text = with_faults("{at: 1s, for: 1s, fault: kill, process: east.controller}").to_yaml();
     assert_eq!(Scenario::parse("again.yaml", &text).map(|again| again.to_yaml()), Ok(text.clone()));
     let vague = text.replace("east.controller", "controller").replace("cluster: east, ", "");
     let errors = Scenario::parse("vague.yaml", &vague).expect_err("there are two controllers");
-    assert!(errors[0].message.contains("whose? add `cluster:` with one of west, east"), "{errors:?}");
+    assert!(
+        errors[0].message.contains("the target cluster is ambiguous; add `cluster:` with one of west, east"),
+        "{errors:?}"
+    );
 }
 
 #[test]
-fn what_breaks_in_one_cluster_shrinks_to_that_cluster() {
+fn a_failure_in_one_cluster_shrinks_to_that_cluster() {
     let faults =
         "{at: 2s, for: 9s, fault: kill, process: east.zk-leader}, {at: 2s, for: 9s, fault: pause, process: west.zk1}";
     let mut east = with_faults(faults).seen_from(ClusterId(1));
@@ -60,7 +63,7 @@ fn what_breaks_in_one_cluster_shrinks_to_that_cluster() {
     east.phases.faults = Span::from_secs(12);
     let two = east.seen_from(ClusterId(0));
     let target = Target { law: "east.throughout.zookeeper_leaders".to_owned(), signature: None, seeds: 1.into() };
-    // Enough for the passes that come first, and no more.
+    // Enough runs for the first shrinking passes only.
     let budget = Budget { runs: Some(5), over: &|| false, jobs: 1 };
     let case = Case::new(&two, 1.into(), &Schedule::draw(&two, 1));
     let small = shrink(&case, &target, &Simulator, &budget, &()).expect("the expectation is not met").case.scenario;
@@ -75,7 +78,7 @@ fn what_breaks_in_one_cluster_shrinks_to_that_cluster() {
 }
 
 #[test]
-fn campaigns_draw_worlds_of_several_clusters() {
+fn campaigns_generate_cases_with_several_clusters() {
     let swarm =
         Swarm { base: scenario("two-clusters"), profile: Profile::Everything, configuration: Configuration::Drawn };
     let mut hit = [0, 0];

@@ -1,4 +1,4 @@
-//! What disasters cost, measured on simulated clusters.
+//! RTO, RPO and failback of the disaster recovery strategies.
 
 use models::time::Span;
 use scenarios::schedule::Schedule;
@@ -15,23 +15,24 @@ fn after(strategy: Strategy, disaster: Disaster) -> Figures {
 }
 
 #[test]
-fn a_lost_site_costs_what_its_strategy_is_known_for() {
+fn each_strategy_has_its_expected_rto_and_rpo_after_a_site_loss() {
     let [stretch, dual, passive, backup] = Strategy::ALL.map(|strategy| after(strategy, Disaster::SiteDestroyed));
     let seconds = |figures: &Figures| figures.rto.map(|rto| rto.as_ms() / 1_000);
-    // Clients wait for the answer of a broker that is gone: `request.timeout.ms`.
+    // Clients wait `request.timeout.ms` for a response from a dead broker.
     assert_eq!((stretch.lost, stretch.rpo), (0, Span::ZERO));
     assert!(seconds(&stretch).is_some_and(|rto| (10..=40).contains(&rto)), "{stretch:?}");
-    // The other cluster goes on. What was on its way there is lost.
+    // The other cluster keeps accepting writes. Records in flight to it are lost.
     assert!(seconds(&dual) == Some(0) && dual.lost <= 10, "{dual:?}");
-    // A cluster that begins anew gets everything from the other one.
+    // The rebuilt cluster lacks everything that the other one has.
     assert!(dual.apart > 5_000 && stretch.apart == 0, "{dual:?}");
-    // Somebody has to decide. The rate times the latency of the mirror is lost; measured: 0 to 19 records of 200 a second.
+    // An operator has to decide to fail over. The loss is the rate times the mirror's latency; measured: 0 to 19
+    // records at 200 records/s.
     let operator = Operator::default();
     let [least, most] =
         [operator.detect.0 + operator.decide.0, operator.detect.1 + operator.decide.1 + operator.names.1];
     assert!(passive.rto.is_some_and(|rto| rto >= least && rto <= most + Span::from_secs(10)), "{passive:?}");
     assert!(passive.lost <= 10 && passive.skipped == 0, "{passive:?}");
-    // Positions are up to two minutes old: measured 25 to 90 s of records.
+    // Committed offsets are up to two minutes old; measured: 25 to 90 s of records.
     assert!((20 * 50..=120 * 50).contains(&passive.again), "{passive:?}");
     assert!(seconds(&backup) > seconds(&passive) && backup.rpo <= operator.backup_every, "{backup:?}");
 }
@@ -57,20 +58,20 @@ fn a_short_rto_does_not_hide_the_producers_of_an_isolated_site() {
 }
 
 #[test]
-fn what_is_emptied_by_mistake_is_kept_by_copies_alone() {
+fn only_a_second_cluster_survives_an_accidental_deletion() {
     let [stretch, dual] = [Strategy::Stretch, Strategy::DualWrite].map(|strategy| after(strategy, Disaster::Emptied));
-    assert!(stretch.lost > 5_000, "all that was acknowledged: {stretch:?}");
+    assert!(stretch.lost > 5_000, "all acknowledged records are lost: {stretch:?}");
     assert_eq!(dual.lost, 0, "{dual:?}");
 }
 
 #[test]
-fn a_scenario_says_what_it_would_need_for_a_strategy() {
+fn an_unsuitable_scenario_is_refused_with_what_the_strategy_needs() {
     let stretch = Strategy::Stretch.scenario();
     let refused = measure(&stretch, Strategy::ActivePassive, &[Disaster::SiteLost], &Operator::default(), 0);
     assert!(refused.unwrap_err().contains("`begins: fail-over`"));
 }
 
-/// What the way back takes where nobody hesitates.
+/// Measures the failback with an operator who acts promptly.
 fn way_back(strategy: Strategy, disaster: Disaster) -> WayBack {
     let at_once = |seconds| (Span::from_secs(seconds), Span::from_secs(seconds));
     let operator = Operator {
@@ -80,36 +81,37 @@ fn way_back(strategy: Strategy, disaster: Disaster) -> WayBack {
         returns: at_once(30),
         ..Operator::default()
     };
-    let figures = measure(&strategy.scenario(), strategy, &[disaster], &operator, 1).expect("it is of its strategy");
-    figures[0].back.unwrap_or_else(|| panic!("{strategy:?} has no way back: {figures:?}"))
+    let figures =
+        measure(&strategy.scenario(), strategy, &[disaster], &operator, 1).expect("the scenario fits its strategy");
+    figures[0].back.unwrap_or_else(|| panic!("{strategy:?} has no failback: {figures:?}"))
 }
 
 #[test]
-fn clients_go_home_when_all_is_copied() {
+fn clients_fail_back_once_everything_is_mirrored() {
     let back = way_back(Strategy::ActivePassive, Disaster::SiteLost);
-    // They stop, the mirror has the rest in a moment, and five seconds later they begin.
+    // The clients stop, the mirror copies the rest in a moment, and they start five seconds later.
     assert!(back.rto.is_some_and(|rto| (Span::from_secs(5)..Span::from_secs(20)).contains(&rto)), "{back:?}");
-    // What had been acknowledged at home alone may have been lost with the power.
+    // Records that only the primary cluster had may have been lost with the power.
     assert!(back.left <= 10 && back.copied.is_some(), "{back:?}");
-    // Copies are never copied home, so that the disks that are lost stay empty of what was before.
+    // Remote topics are never mirrored back, so a rebuilt primary does not regain its earlier records.
     let back = way_back(Strategy::ActivePassive, Disaster::SiteDestroyed);
     assert!(back.left > 5_000 && back.rto.is_some(), "{back:?}");
 }
 
 #[test]
-fn two_clusters_are_put_together_by_copying_whole_topics() {
+fn two_clusters_are_reconciled_by_copying_whole_topics() {
     let back = way_back(Strategy::DualWrite, Disaster::Cut(Span::from_secs(150)));
-    // Producers gave up after two minutes: the first half a minute of the cut is in one cluster only.
+    // Sends expire after two minutes, so the first 30 s of the cut are in only one cluster.
     assert!(back.left == 0 && back.reordered > 100, "{back:?}");
-    assert!(back.duplicates > 50 * 180, "what both had is copied as well: {back:?}");
+    assert!(back.duplicates > 50 * 180, "records that both clusters had are copied too: {back:?}");
 }
 
 #[test]
-fn what_a_backup_lacks_may_be_older_than_the_run() {
+fn the_last_backup_may_be_older_than_the_run() {
     let backups = |seed| {
         let (scenario, operator) = (Strategy::Backup.scenario(), Operator::default());
         let figures = measure(&scenario, Strategy::Backup, &[Disaster::SiteDestroyed], &operator, seed);
-        figures.expect("it is of its strategy")[0]
+        figures.expect("the scenario fits its strategy")[0]
     };
     let oldest = (2..6).map(backups).max_by_key(|figures| figures.rpo).expect("there are some");
     // The disaster comes four and a half minutes after the start at most.

@@ -1,4 +1,4 @@
-//! The determinism doctor finds what is planted, names the process that did it, and finds nothing where there is nothing.
+//! The determinism check finds planted nondeterminism, names the process responsible, and has no false positives.
 
 use std::collections::BTreeSet;
 use std::collections::HashSet;
@@ -16,7 +16,7 @@ use sim::net::topology::{LinkProfile, Site, SiteGraph};
 use sim::travel::doctor::{self, Diagnosis, Difference};
 
 const PEERS: u16 = 8;
-/// The one that gossips.
+/// The process that sends the messages.
 const GOSSIP: ProcessId = ProcessId(3);
 
 #[derive(Clone, Debug, Hash)]
@@ -32,17 +32,17 @@ impl Payload for Rumour {
     }
 }
 
-/// Whom the gossip tells.
+/// Recipients of the gossiping process.
 #[derive(Clone, Debug)]
 enum Friends {
     Ordered(BTreeSet<ProcessId>),
-    /// What the doctor has to find; the engine's and the models' own clippy.toml forbid it.
+    /// The nondeterminism to detect. `clippy.toml` forbids it in the engine and the models.
     Unordered(HashSet<ProcessId>),
 }
 
 #[derive(Clone, Debug)]
 struct Toy {
-    /// What it keeps to itself.
+    /// State that never appears in a message.
     secret: u64,
     friends: Option<Friends>,
     told: u64,
@@ -61,7 +61,7 @@ impl Process for Toy {
                     Friends::Ordered(friends) => friends.iter().copied().collect(),
                     Friends::Unordered(friends) => friends.iter().copied().collect(),
                 };
-                // Only the third round is out of order, so that there is something to agree in before.
+                // The first two rounds are ordered, so that the runs agree for a while.
                 let round = self.told;
                 let friends = if round < 3 { (0..PEERS).map(ProcessId).collect() } else { friends };
                 friends
@@ -130,10 +130,10 @@ fn everyone<C: FromIterator<ProcessId>>() -> C {
 }
 
 #[test]
-fn two_runs_of_a_sound_process_agree() {
+fn two_runs_of_a_deterministic_process_agree() {
     let diagnosis = doctor::examine(|| simulation(everyone::<BTreeSet<_>>()), LIMIT);
     let Diagnosis::Deterministic { compared, .. } = diagnosis else { panic!("{diagnosis:?}") };
-    assert!(compared > 100, "{compared} things are hardly a run");
+    assert!(compared > 100, "only {compared} events were compared");
 }
 
 #[test]
@@ -147,13 +147,13 @@ fn an_unordered_iteration_is_blamed_on_the_process_that_iterates() {
     assert!(matches!(handling.as_ref().expect("it handled a timer").what, What::Input(Input::Timer { .. })));
     assert_eq!(difference.at(), Some(Instant::from_ns(800_000_000)), "the third round is the first that differs");
     let text = doctor::text(&difference, Instant::ZERO, |id| format!("toy-{}", id.0));
-    assert!(text.starts_with("NOT DETERMINISTIC: two runs part at +0.800s, in toy-3"), "{text}");
-    assert!(text.contains("suspect    iteration over something unordered"), "{text}");
+    assert!(text.starts_with("NOT DETERMINISTIC: two runs diverge at +0.800s, in toy-3"), "{text}");
+    assert!(text.contains("suspect    iteration over an unordered collection"), "{text}");
     assert!(text.contains("handling   +0.800s  toy-3 <- timer: "), "{text}");
 }
 
 #[test]
-fn what_a_process_remembers_is_compared_before_it_says_anything() {
+fn internal_state_is_compared_even_if_it_is_never_sent() {
     let runs = std::sync::atomic::AtomicU64::new(0);
     let make = || {
         let mut simulation = simulation(everyone::<BTreeSet<_>>());

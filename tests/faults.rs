@@ -1,4 +1,4 @@
-//! Every fault of a scenario file does in a run what it says: the same small cluster with one fault each, and what is seen of it.
+//! Every fault kind has its documented effect. Each test injects one into the same small cluster.
 
 use models::id::ProcessId;
 use models::laws::Outcome;
@@ -7,7 +7,7 @@ use scenarios::Scenario;
 
 use crate::watch;
 
-/// Three brokers on hosts of their own, one ZooKeeper server, clients on another host; `fault` at 10 s.
+/// Returns three brokers, one ZooKeeper server and the clients on separate hosts, with `fault` at 10 s.
 fn scenario(fault: &str) -> Scenario {
     scenario_with(fault, "{host: app}")
 }
@@ -40,7 +40,7 @@ schedule:
     Scenario::parse("one-fault.yaml", &text).unwrap_or_else(|errors| panic!("{fault}: {errors:?}"))
 }
 
-/// What a run shows.
+/// Observed effects of a run.
 #[derive(Default, Debug)]
 struct Seen {
     begins: usize,
@@ -83,7 +83,7 @@ fn see(fault: &str) -> Seen {
 }
 
 #[test]
-fn hosts_that_lose_power_lose_what_is_said_of_the_page_cache() {
+fn a_host_crash_loses_the_page_cache_as_unsynced_specifies() {
     let lossy =
         |unsynced: &str| see(&format!("for: 10s, fault: host-crash, host: [k1, k2, k3], unsynced: {unsynced}")).lossy;
     assert_eq!(lossy("keep"), 0);
@@ -100,7 +100,7 @@ fn damaged_indexes_make_a_clean_restart_read_all_logs() {
     assert!(restart("\n    - {at: 5s, fault: damage-indexes, process: broker1") > 50_000);
 }
 
-/// A disk that one of two overlapping faults left full would keep its broker from ever registering again.
+/// If overlapping faults left the disk full, its broker could never register again.
 #[test]
 fn a_disk_that_two_faults_fill_has_room_after_the_last_of_them() {
     let seen = see("for: 10s, fault: fill-disk, host: k1, leave: 1B}\n    \
@@ -108,15 +108,15 @@ fn a_disk_that_two_faults_fill_has_room_after_the_last_of_them() {
     assert!(!seen.downs.is_empty(), "a broker without log directories exits: {seen:?}");
 }
 
-/// The back-off of a fetcher ends although the clock that it was set by runs slower since.
+/// A fetcher's back-off still ends if the clock slows down after the timer was set.
 #[test]
 fn replicas_fetch_again_when_their_clock_slows_down_during_a_back_off() {
     let seen = see("for: 2s, fault: clock-drift, host: k1, by: 50000ppm}\n    \
                     - {at: 11500ms, for: 1ms, fault: reset-connections, between: [k1, [k2, k3]]");
-    assert_eq!(seen.isr_changes, 0, "a second is no lag");
+    assert_eq!(seen.isr_changes, 0, "a one-second back-off must not shrink the ISR");
 }
 
-/// Members have as long as the coordinator's clock gives them. Nobody is wronged by one that is too fast.
+/// Session timeouts use the coordinator's clock, so an early removal under a fast clock is not a violation.
 #[test]
 fn a_coordinator_whose_clock_is_fast_waits_for_members_by_that_clock() {
     let scenario = scenario_with(
@@ -132,25 +132,25 @@ fn a_coordinator_whose_clock_is_fast_waits_for_members_by_that_clock() {
         }
         _ => {}
     });
-    // 10 s over 1.05.
+    // 10 s divided by 1.05.
     let silent = silent.expect("a member that is cut off is removed");
     assert!((9_523..9_530).contains(&silent.as_ms()), "{silent}");
     let report = finished.judgement.reports.iter().find(|report| report.name == "G-MEMBER-FENCING-CORRECT");
-    let report = report.expect("the law is judged");
+    let report = report.expect("the invariant is checked");
     assert!(report.outcome == Outcome::Held && report.judged > 0, "{report:?}");
 }
 
 #[test]
-fn a_restart_starts_a_process_when_it_has_ended() {
+fn a_restart_starts_a_process_after_it_exits() {
     let seen = see("fault: restart, process: broker1, grace: 30s, delay: 3s");
     let [(at, _)] = seen.ups.as_slice() else { panic!("{seen:?}") };
     let exited = seen.downs.iter().filter(|(_, cause)| matches!(cause, DownCause::Exited(_))).count();
-    assert_eq!((exited, seen.downs.len()), (1, 1), "it ends by itself");
-    assert!((43_000..50_000).contains(at), "started 3 s after a quick end: {at}");
+    assert_eq!((exited, seen.downs.len()), (1, 1), "the broker exits gracefully");
+    assert!((43_000..50_000).contains(at), "started 3 s after a quick shutdown: {at}");
 }
 
 #[test]
-fn pauses_come_again_and_again_and_long_ones_cost_the_session() {
+fn gc_pauses_repeat_and_long_ones_expire_the_session() {
     let seen = see("for: 20s, fault: gc, process: broker1, pause: 500ms, period: 2s");
     assert_eq!((seen.pauses, seen.sessions_expired), (10, 0));
     let seen = see("for: 50s, fault: gc, process: broker1, pause: 20s, period: 25s");
@@ -168,7 +168,7 @@ fn the_way_a_broker_is_cut_off_decides_whether_it_loses_its_session() {
         ("for: 30s, fault: route-lost, from: k1, to: z1", true),
         ("for: 30s, fault: link-down, host: k1", true),
         ("for: 30s, fault: partition, groups: [[k1], [k2, k3, z1]]", true),
-        // Whoever stands in both groups is reached by both.
+        // A host that is in both groups is reachable from both.
         ("for: 30s, fault: partition, groups: [[k1, k2, z1], [k3, z1]]", false),
         ("for: 30s, fault: dns, host: k1, name: z1, answer: stale", false),
         ("for: 30s, fault: loss, from: k1, to: z1, percent: 100%, correlation: 5%", true),
@@ -186,7 +186,7 @@ fn the_way_a_broker_is_cut_off_decides_whether_it_loses_its_session() {
 }
 
 #[test]
-fn a_name_that_has_moved_is_found_out_by_the_next_connection() {
+fn a_dns_fault_affects_the_next_connection() {
     let reset = "\n    - {at: 12s, fault: reset-connections, between: [k1, z1]";
     assert_eq!(see(&format!("for: 1s, fault: clock-jump, host: k1, by: 1s}}{reset}")).sessions_expired, 0);
     for answer in ["stale", "k2", "error", "timeout"] {
@@ -196,16 +196,16 @@ fn a_name_that_has_moved_is_found_out_by_the_next_connection() {
 }
 
 #[test]
-fn an_mtu_hole_lets_heartbeats_live_and_fetches_die() {
+fn an_mtu_hole_passes_heartbeats_and_drops_fetches() {
     let hole = see("for: 50s, fault: mtu-hole, from: [k1, k2, k3], to: [k1, k2, k3], above: 1400B");
-    assert!(hole.isr_changes > 0 && hole.sessions_expired == 0, "followers fall behind, nobody dies: {hole:?}");
+    assert!(hole.isr_changes > 0 && hole.sessions_expired == 0, "followers lag, but no session expires: {hole:?}");
     let none = see("for: 50s, fault: mtu-hole, from: [k1, k2, k3], to: [k1, k2, k3], above: 1499B, ports: [2181]");
     assert_eq!((none.isr_changes, none.sessions_expired), (0, 0));
 }
 
 #[test]
 fn disks_fail_in_the_ways_that_are_asked_for() {
-    // A sync that fails ends a broker that has one log directory; a read of an idle log is never made.
+    // A failed fsync halts a broker with one log directory. An idle log is never read from disk.
     for (fault, ends) in [
         ("for: 50s, fault: fail-disk, host: k1, errno: EROFS", true),
         ("for: 50s, fault: fail-disk, host: k1, errno: ENOSPC", true),
@@ -219,12 +219,12 @@ fn disks_fail_in_the_ways_that_are_asked_for() {
 }
 
 #[test]
-fn a_broker_short_of_cpu_falls_behind_and_comes_back() {
+fn a_broker_short_of_cpu_falls_behind_and_recovers() {
     assert!(see("for: 40s, fault: cpu, process: broker1, delay: 1s").isr_changes > 0);
     assert_eq!(see("for: 40s, fault: cpu, process: broker1, delay: 100us").isr_changes, 0);
 }
 
-/// The reader of scenario files and the manual name the same faults.
+/// The scenario parser and the manual list the same faults.
 #[test]
 fn every_fault_has_its_row_in_the_manual() {
     let kinds = |word: &str| {
@@ -233,7 +233,7 @@ fn every_fault_has_its_row_in_the_manual() {
         let unknown = errors.iter().map(ToString::to_string).find(|error| error.contains("unknown fault"));
         unknown.map(|error| error.split_once("; valid: ").expect("it names them").1.to_owned())
     };
-    let manual = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/scenarios.md"));
+    let manual = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference/faults.md"));
     let manual = manual.expect("the manual can be read");
     let rows =
         manual.lines().skip_while(|line| !line.starts_with("| `cut` |")).take_while(|line| line.starts_with('|'));
@@ -241,7 +241,7 @@ fn every_fault_has_its_row_in_the_manual() {
         rows.flat_map(|row| row.split('|').nth(1).unwrap_or_default().split('`').skip(1).step_by(2)).collect();
     let known = kinds("none-such").expect("there is no such fault");
     let missing: Vec<&str> = known.split(", ").filter(|kind| !described.contains(kind)).collect();
-    assert_eq!(missing, Vec::<&str>::new(), "without a row in docs/scenarios.md");
+    assert_eq!(missing, Vec::<&str>::new(), "without a row in docs/reference/faults.md");
     let invented: Vec<&&str> = described.iter().filter(|kind| kinds(kind).is_some()).collect();
-    assert_eq!(invented, Vec::<&&str>::new(), "rows of docs/scenarios.md that no scenario file may use");
+    assert_eq!(invented, Vec::<&&str>::new(), "rows of docs/reference/faults.md that no scenario file may use");
 }

@@ -1,4 +1,4 @@
-//! Agreement with real ZooKeeper and Kafka: a bounded part of what `sim fidelity` judges.
+//! Validation against real ZooKeeper and Kafka: a small subset of `sim fidelity`.
 
 use models::observation::{Observation, ZkRole};
 use models::time::Span;
@@ -9,11 +9,11 @@ use sim::fidelity::metrics::{Branch, Category, Measures, measure};
 use sim::fidelity::suite::{Suite, System};
 use sim::fidelity::{ZOOKEEPER_3_8_0, exact, kafka, rig, simulate};
 
-/// Seeds of each case. All of them are `sim fidelity`.
+/// Seeds per case. `sim fidelity` runs the full set.
 const SEEDS: u64 = 4;
 
 #[test]
-fn every_measured_case_takes_a_measured_course_and_loses_nothing() {
+fn every_zookeeper_case_follows_a_measured_branch_and_loses_nothing() {
     let measured = Measured::read(ZOOKEEPER_3_8_0);
     assert_eq!(measured.skipped, Vec::<String>::new());
     assert_eq!(measured.cases.values().map(Vec::len).sum::<usize>(), 61);
@@ -33,7 +33,7 @@ fn every_measured_case_takes_a_measured_course_and_loses_nothing() {
     }
 }
 
-/// A run in the raw format with everything that the built-in ones do not have.
+/// A raw measurement that uses every option that the built-in ones do not.
 const OTHER: &str = r#"{"schema":"zk-run/1","case":"3+2/oneway-fromL-30s/Lmin/rtt80/tcp_retries2=3/tcp_rto_max_ms=1000","run":1,
 "sites":{"s1":"A","s2":"A","s3":"A","s4":"B","s5":"B"},"leader0":"s5","fault":"oneway-ba","dur_s":30.0,"rtt_ms":80.0,
 "conf":{"zk":"3.8.0","tickTime":2000,"initLimit":10,"syncLimit":5,"session_ms":9000,"pause_ms":20,
@@ -42,7 +42,7 @@ const OTHER: &str = r#"{"schema":"zk-run/1","case":"3+2/oneway-fromL-30s/Lmin/rt
 #[test]
 fn a_rig_is_built_from_what_a_run_recorded_and_is_an_ordinary_scenario() {
     let measured = Measured::read(&format!("{}\n{{\"no\": \"run\"}}\n", OTHER.replace('\n', "")));
-    assert_eq!(measured.skipped.len(), 1, "a line that is no run is passed over");
+    assert_eq!(measured.skipped.len(), 1, "a line that is not a run is skipped");
     let run = &measured.cases.values().next().expect("the line is a run")[0];
     let rig = rig::scenario(run, Span::from_ms(300)).expect("it can be expressed");
     let config = &rig.cluster.zookeeper.config;
@@ -58,11 +58,11 @@ fn a_rig_is_built_from_what_a_run_recorded_and_is_an_ordinary_scenario() {
     let again = Scenario::parse("rig.yaml", &rig.to_yaml()).unwrap_or_else(|errors| panic!("{errors:?}"));
     assert_eq!(again, rig);
     let story = simulate::story(run, 1).unwrap_or_else(|what| panic!("{what}"));
-    assert!(story.recovered, "it heals");
+    assert!(story.recovered, "the ensemble recovers");
 }
 
 #[test]
-fn incompatible_shares_are_told_from_compatible_ones() {
+fn incompatible_distributions_are_distinguished_from_compatible_ones() {
     assert!(exact::p_value(&[5, 5, 2, 2], &[35, 4, 0, 1]) < 0.01);
     assert!(exact::p_value(&[5, 5, 2, 2], &[22, 19, 5, 4]) > 0.5);
 }
@@ -70,7 +70,7 @@ fn incompatible_shares_are_told_from_compatible_ones() {
 #[test]
 fn every_measured_case_of_kafka_is_repeated_by_its_rig_and_loses_nothing() {
     let suite = Suite::read(&format!("{}\n{{\"schema\": \"kafka-run/1\"}}\n", kafka::KAFKA_3_6_2.trim_end()));
-    assert_eq!(suite.skipped.len(), 1, "a line that is no run is passed over: {:?}", suite.skipped);
+    assert_eq!(suite.skipped.len(), 1, "a line that is not a run is skipped: {:?}", suite.skipped);
     assert_eq!(suite.cases.values().map(Vec::len).sum::<usize>(), 104);
     for ((system, case), runs) in &suite.cases {
         assert_eq!(*system, System::Kafka);
@@ -110,8 +110,12 @@ fn every_fault_of_the_kafka_lab_can_be_expressed() {
         let run = &suite.cases[&(System::Kafka, format!("2+2/{fault}"))][0];
         assert!(run.scenario(3).is_ok_and(|rig| rig.faults.len() == 1), "{fault}");
     }
-    assert_eq!(Suite::read(&line.replace("isolate-30", "diskloop")).skipped.len(), 1, "a full tmpfs is no full disk");
+    assert_eq!(
+        Suite::read(&line.replace("isolate-30", "diskloop")).skipped.len(),
+        1,
+        "a full tmpfs is not equivalent to a full disk"
+    );
     let suite = Suite::read(&line.replace("isolate-30", "flood-30"));
     let refused = suite.cases.values().next().map(|runs| runs[0].scenario(0));
-    assert_eq!(refused, Some(Err("case `2+2/flood-30` names no fault that is known".to_owned())));
+    assert_eq!(refused, Some(Err("case `2+2/flood-30` does not name a known fault".to_owned())));
 }

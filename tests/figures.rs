@@ -1,4 +1,4 @@
-//! What is printed of a run can be quoted: small clusters whose figures are known beforehand.
+//! Checks the reported metrics on small clusters whose results are known in advance.
 
 use models::time::Span;
 use scenarios::Scenario;
@@ -9,7 +9,7 @@ use sim::report::timeline::Timeline;
 
 use crate::{complaints, run, watch};
 
-/// A scenario of `tests/data/figures`.
+/// Parses a scenario from `tests/data/figures`.
 fn scenario(name: &str) -> Scenario {
     Scenario::parse(name, &text(name)).expect("the file is a valid scenario")
 }
@@ -20,7 +20,7 @@ fn text(name: &str) -> String {
 }
 
 #[test]
-fn recovery_is_counted_from_the_heal_however_long_the_fault_phase_goes_on() {
+fn recovery_time_counts_from_the_heal_however_long_the_fault_phase_is() {
     let mut cut = scenario("end-of-run-outage");
     let recovery = [40, 80].map(|faults| {
         cut.phases.faults = Span::from_secs(faults);
@@ -30,7 +30,7 @@ fn recovery_is_counted_from_the_heal_however_long_the_fault_phase_goes_on() {
     assert!(recovery[0] > Span::ZERO, "the former leader was cut off until the heal");
 }
 
-/// The whole report, one line for each thing: its story and its figures.
+/// Returns the timeline entries and the metrics of a run.
 fn report(scenario: &Scenario, seed: u64) -> (Vec<String>, Summary) {
     let names = scenario.deployment().processes.iter().map(|process| process.name.clone()).collect::<Vec<_>>();
     let mut timeline = Timeline::new(Names::new(names));
@@ -44,7 +44,7 @@ fn report(scenario: &Scenario, seed: u64) -> (Vec<String>, Summary) {
 }
 
 #[test]
-fn topics_that_nobody_writes_to_are_not_unavailable() {
+fn idle_topics_are_not_unavailable() {
     assert_eq!(complaints(&run(&scenario("group-unavailability"), 1)), Vec::<String>::new());
 }
 
@@ -57,7 +57,7 @@ fn nothing_is_an_outage_once_the_producers_have_stopped() {
 }
 
 #[test]
-fn a_broker_that_stops_in_order_closes_its_session_and_one_that_is_killed_lets_it_expire() {
+fn a_graceful_shutdown_closes_the_session_and_a_kill_lets_it_expire() {
     let restart = scenario("clean-restart-sessions");
     let figures = |scenario: &Scenario| report(scenario, 1).1.counts.sessions_expired;
     assert_eq!((complaints(&run(&restart, 1)), figures(&restart)), (Vec::new(), 0));
@@ -71,7 +71,7 @@ fn a_broker_that_stops_in_order_closes_its_session_and_one_that_is_killed_lets_i
 }
 
 #[test]
-fn the_story_tells_when_and_where_records_are_lost() {
+fn the_timeline_shows_when_and_where_records_are_lost() {
     let (story, figures) = report(&scenario("end-of-run-outage"), 1);
     let doomed = story.iter().find(|line| line.contains("is a stale leader of topic-0-0 and still acknowledges"));
     assert!(doomed.is_some_and(|line| line.contains(" lost: ")), "{story:#?}");
@@ -79,8 +79,8 @@ fn the_story_tells_when_and_where_records_are_lost() {
 }
 
 #[test]
-fn a_leader_that_reaches_nobody_expands_no_isr() {
-    // Longer than followers may lag: the leader asks for a smaller ISR, and nobody hears it.
+fn an_isolated_leader_does_not_expand_the_isr() {
+    // Longer than `replica.lag.time.max.ms`: the leader requests a smaller ISR, but the request never arrives.
     let longer = text("end-of-run-outage").replace("for: 20s", "for: 45s").replace("faults: 40s", "faults: 60s");
     let (story, _) = report(&Scenario::parse("longer", &longer).expect("the cut fits its phase"), 1);
     let first = |words: &str| story.iter().position(|line| line.contains(words));
@@ -89,7 +89,7 @@ fn a_leader_that_reaches_nobody_expands_no_isr() {
 
 #[test]
 fn one_outage_is_over_before_the_next_one_begins() {
-    // Partitions fall silent under the second controller, a moment before others answer again.
+    // Partitions stall under the second controller just before others recover.
     let scenario = scenarios::library::find("hung-event-thread").expect("it is built in").scenario();
     let scenario = scenario.expect("it is valid");
     for seed in 19..23 {

@@ -1,4 +1,4 @@
-//! A run that is forked from a shared start-up is the run that has the same seeds from its beginning, laws included.
+//! A run forked from a shared warm-up equals a run with the same seeds from the start, including its invariant results.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -12,7 +12,7 @@ use sim::run::{Finished, Phase, Run};
 
 use crate::scenario;
 
-/// A small stretch cluster, so that many of them can be run.
+/// Returns a stretch cluster that is small enough to run many times.
 fn small() -> Arc<Scenario> {
     let mut scenario = scenario("stretch-cluster");
     scenario.phases.faults = Span::from_secs(40);
@@ -26,7 +26,7 @@ fn finish(run: Run) -> Finished {
     run.finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()))
 }
 
-/// Everything that a run comes to, in words that can be compared.
+/// Formats the whole result of a run for comparison.
 fn all_of(finished: &Finished) -> String {
     format!("{finished:#?}")
 }
@@ -47,11 +47,11 @@ fn a_fork_is_the_run_from_the_start() {
         }
         fingerprints.sort_unstable();
         fingerprints.dedup();
-        assert_eq!(fingerprints.len(), 5, "every seed of the faults is a run of its own");
+        assert_eq!(fingerprints.len(), 5, "each fault seed gives a different run");
     }
 }
 
-/// What is shared must not show through: a fork leaves the run that it was taken from, and its other forks, as they were.
+/// A fork does not affect its parent or its siblings, although they share state.
 #[test]
 fn forks_do_not_touch_each_other() {
     let scenario = small();
@@ -62,7 +62,7 @@ fn forks_do_not_touch_each_other() {
     assert_eq!(first, all_of(&finish(prefix.fork(5, &schedule))));
 }
 
-/// With one seed nothing begins anew: the same streams go on, even if the schedule does nothing.
+/// Forking with the warm-up's seed continues the same RNG streams. Another seed reseeds them, even without faults.
 #[test]
 fn one_seed_is_one_stream() {
     let scenario = small();
@@ -73,7 +73,7 @@ fn one_seed_is_one_stream() {
     assert_ne!(plain.outcome.fingerprint, other.outcome.fingerprint);
 }
 
-/// A run that is taken event by event, cloned at odd moments and stopped between events is still the same run.
+/// Stepping event by event, cloning and stopping between events do not change a run.
 #[test]
 fn a_run_can_be_stopped_anywhere() {
     let scenario = small();
@@ -103,7 +103,7 @@ fn a_run_can_be_stopped_anywhere() {
     assert_eq!(checkpoints[checkpoints.len() - found.len()..], found);
 }
 
-/// Chance from another seed is another future of the same state; the moment itself is untouched.
+/// Reseeding changes the future of a run, but not its current state.
 #[test]
 fn a_branch_has_the_same_past_and_another_future() {
     let scenario = small();
@@ -119,9 +119,9 @@ fn a_branch_has_the_same_past_and_another_future() {
     assert_ne!(one.fingerprint, original.fingerprint);
 }
 
-/// Streams are keyed by name: who is taken away takes no draw of the others with it, although all positions move.
+/// RNG streams are keyed by name, so removing a process does not affect the others, although their ids shift.
 #[test]
-fn the_streams_of_others_stay_when_one_goes() {
+fn removing_a_process_leaves_the_other_rng_streams_unchanged() {
     let started = |scenario: &Scenario| {
         let run = Run::new(scenario.clone(), 3, &Schedule::default());
         let deployment = run.deployment().clone();

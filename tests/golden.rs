@@ -1,5 +1,5 @@
-//! Fingerprints of fixed seeds. They change when a model, the engine or a default changes: then look at the story of the
-//! seed before and after, and set the new value with the reason in the commit. Debug and release must agree.
+//! Fingerprints of fixed seeds. They change when a model, the engine or a default changes. Compare the seed's timeline
+//! before and after, then update the value and give the reason in the commit. Debug and release builds must agree.
 
 use models::time::Span;
 

@@ -1,7 +1,7 @@
-//! Replay files of format 3, as `sim 0.1.0` wrote them. They open whatever the models have become.
+//! Replay files of format 3, as `sim 0.1.0` wrote them. They must open however the models have changed.
 //!
-//! If this fails, a type within `Scenario` has changed: a field that is added takes a `#[serde(default)]`, and one that gets
-//! another name a `#[serde(alias)]`.
+//! If this fails, a type within `Scenario` has changed: a new field needs `#[serde(default)]`, and a renamed one needs
+//! `#[serde(alias)]`.
 
 use std::path::Path;
 
@@ -31,8 +31,8 @@ fn files_of_format_3_open_with_all_that_was_recorded() {
 }
 
 #[test]
-fn every_scenario_of_the_library_comes_back_from_a_file_as_it_was() {
-    let folder = tempfile::tempdir().expect("a temporary folder can be made");
+fn every_built_in_scenario_round_trips_through_a_replay_file() {
+    let folder = tempfile::tempdir().expect("a temporary directory can be created");
     let path = folder.path().join("it.flt");
     for entry in library::list().iter().chain(library::defects()) {
         let scenario = entry.scenario().expect("every scenario of the library is valid");
@@ -41,7 +41,7 @@ fn every_scenario_of_the_library_comes_back_from_a_file_as_it_was() {
         let outcome = Outcome { ended: end.at, events: 1, fingerprint: 2, violation: None };
         let seeds = Seeds::from(7);
         let record = Record { build: "me".to_owned(), scenario, seeds, schedule, checkpoints: vec![end], outcome };
-        replay::file::write(&path, &record).expect("it can be written");
+        replay::file::write(&path, &record).expect("the file can be written");
         assert_eq!(replay::file::read(&path).expect("it can be read"), record, "{}", entry.name);
     }
 }

@@ -1,11 +1,11 @@
-//! What was seen of real brokers, kept from the laboratory, is judged as `sim bridge judge` does.
+//! Checks histories that the lab recorded on real brokers, as `sim bridge judge` does.
 
 use models::laws::Outcome;
 use replay::bridge::observe::history::History;
 use replay::verdict::judge::Judgement;
 
 fn judge(text: &str) -> Judgement {
-    History::read("a kept history", text).expect("it was written by the laboratory").judge(&mut |_, _| {}).judgement
+    History::read("a kept history", text).expect("the lab wrote a valid history").judge(&mut |_, _| {}).judgement
 }
 
 /// Kafka 3.6.2 after `tests/lab/scenarios/controller-vacancy.yaml`, with a tenth of the records.
@@ -14,7 +14,7 @@ fn a_real_cluster_that_stays_without_a_controller_is_found() {
     let judgement = judge(include_str!("data/histories/no-controller.jsonl"));
     let broken: Vec<_> = judgement.broken().map(|(law, violation)| (law, violation.what.as_str())).collect();
     let [("L-ONE-CONTROLLER", what)] = broken[..] else { panic!("{broken:?}") };
-    assert!(what.contains("/controller names nobody"), "{what}");
+    assert!(what.contains("/controller names no controller"), "{what}");
     let held = judgement.reports.iter().filter(|report| report.outcome == Outcome::Held).count();
-    assert!(held >= 12, "clients, partitions and registrations were judged: {:?}", judgement.reports);
+    assert!(held >= 12, "clients, partitions and registrations were checked: {:?}", judgement.reports);
 }

@@ -12,13 +12,13 @@ use sim::run::Run;
 use crate::{complaints, scenario, watch};
 
 #[test]
-fn drawn_worlds_break_no_law() {
+fn generated_configurations_violate_no_invariant() {
     let mut base = scenario("kraft-stretch-cluster");
     base.phases.faults = Span::from_secs(60);
     base.faults.clear();
     (base.workload.topics, base.workload.partitions, base.workload.records_per_second) = (1, 6, 40);
     let swarm = Swarm { base, profile: Profile::Everything, configuration: Configuration::Drawn };
-    // One seed of each of eight worlds.
+    // One seed from each of eight generated configurations.
     for seed in (0..64).step_by(8) {
         let case = swarm.case(seed);
         let run = Run::new(case.scenario, case.seeds, &case.schedule);
@@ -31,8 +31,8 @@ fn drawn_worlds_break_no_law() {
     }
 }
 
-/// Both controllers that lead one after the other cannot write. The second one fences a broker in its memory alone, and that broker asks it for a
-/// smaller ISR.
+/// The disks of two successive active controllers stall. The second fences a broker in memory only, and that broker
+/// then asks it to shrink an ISR.
 const STALLED_CONTROLLERS: &str = "\
 name: stalled-controllers
 topology:
@@ -87,13 +87,13 @@ schedule:
 ";
 
 #[test]
-fn a_controller_that_cannot_commit_tells_nobody_what_it_has_in_mind() {
+fn a_controller_does_not_expose_uncommitted_state() {
     let scenario = Scenario::parse("stalled.yaml", STALLED_CONTROLLERS).expect("it is valid");
     let finished = watch(&scenario, 0, |_| {});
     assert_eq!(complaints(&finished), Vec::<String>::new());
 }
 
-/// Three nodes that are broker and controller, from the files of an operator, with these faults.
+/// Imports three combined broker and controller nodes from their properties files, and adds these faults.
 fn combined(faults: &str) -> Scenario {
     let node = |id: u8| {
         format!(
@@ -103,7 +103,7 @@ fn combined(faults: &str) -> Scenario {
     };
     let texts = [node(1), node(2), node(3)];
     let named: Vec<(&str, &str)> = ["n1", "n2", "n3"].into_iter().zip(texts.iter().map(String::as_str)).collect();
-    let imported = files(&named, &[], &Answers::default()).expect("the files are sound");
+    let imported = files(&named, &[], &Answers::default()).expect("the files are valid");
     let mut scenario = imported.scenario("combined");
     scenario.chaos = None;
     (scenario.workload.topics, scenario.workload.records_per_second) = (1, 20);
@@ -113,7 +113,7 @@ fn combined(faults: &str) -> Scenario {
 }
 
 #[test]
-fn whoever_was_away_while_the_metadata_log_was_cleaned_takes_a_snapshot() {
+fn a_node_that_missed_the_metadata_log_cleanup_fetches_a_snapshot() {
     let scenario = scenario("metadata-log-cleaned");
     let deployment = scenario.deployment();
     let mut taken = Vec::new();
@@ -128,7 +128,7 @@ fn whoever_was_away_while_the_metadata_log_was_cleaned_takes_a_snapshot() {
 }
 
 #[test]
-fn a_node_that_is_broker_and_controller_lives_and_dies_as_one() {
+fn a_combined_node_stops_and_starts_both_of_its_processes() {
     let scenario = combined(
         "{at: 2s, for: 5s, fault: kill, process: broker1}, {at: 30s, fault: restart, process: controller2, grace: 20s}, \
          {at: 60s, for: 5s, fault: host-crash, host: k3}, {at: 90s, for: 12s, fault: pause, process: controller}",
@@ -145,7 +145,7 @@ fn a_node_that_is_broker_and_controller_lives_and_dies_as_one() {
         _ => {}
     });
     assert_eq!(complaints(&finished), Vec::<String>::new());
-    assert_eq!(ends, 6, "three nodes went, each with both of its processes");
+    assert_eq!(ends, 6, "three nodes stopped, each with both of its processes");
     assert!(
         deployment.combined().all(|(broker, controller)| up[usize::from(broker.0)] && up[usize::from(controller.0)])
     );
@@ -162,5 +162,5 @@ fn an_unclean_election_behind_another_change_of_its_batch_is_permitted() {
         let reports = finished.judgement.reports.iter();
         permitted += reports.filter(|report| report.name == "R-CANDIDATE-COMPLETE" && report.permitted > 0).count();
     }
-    assert!(permitted > 0, "nobody was elected uncleanly");
+    assert!(permitted > 0, "no unclean election occurred");
 }

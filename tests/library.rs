@@ -1,18 +1,18 @@
-//! Each scenario of the library ends as it says it does.
+//! Each built-in scenario has the outcome that it describes.
 
 use models::laws::Outcome;
 use models::time::Span;
 
 use crate::{complaints, run, scenario};
 
-/// Runs a scenario with a few seeds; none may break a law or an expectation.
+/// Asserts that no seed violates an invariant or an expectation.
 fn check(name: &str, seeds: std::ops::Range<u64>) {
     let scenario = scenario(name);
     for seed in seeds {
         let finished = run(&scenario, seed);
         assert_eq!(complaints(&finished), Vec::<String>::new(), "cargo run -p sim -- run {name} --seed {seed}");
         let judged: u64 = finished.judgement.reports.iter().map(|report| report.judged).sum();
-        assert!(judged > 10_000, "{name} judged {judged} facts: the laws saw nothing of the run");
+        assert!(judged > 10_000, "{name} made only {judged} checks: the invariants missed the run");
     }
 }
 
@@ -54,7 +54,7 @@ fn three_zookeepers_keep_the_majority() {
 }
 
 #[test]
-fn an_ensemble_without_kafka_is_judged_by_the_laws_of_zookeeper_alone() {
+fn an_ensemble_without_kafka_is_checked_only_by_zookeepers_invariants() {
     let scenario = scenario("zookeeper-2-2-cut");
     for seed in 0..3 {
         let finished = run(&scenario, seed);
@@ -64,7 +64,8 @@ fn an_ensemble_without_kafka_is_judged_by_the_laws_of_zookeeper_alone() {
             "cargo run -p sim -- run zookeeper-2-2-cut --seed {seed}"
         );
         let reports = &finished.judgement.reports;
-        let outcome = |name: &str| &reports.iter().find(|report| report.name == name).expect("a law").outcome;
+        let outcome =
+            |name: &str| &reports.iter().find(|report| report.name == name).expect("the invariant exists").outcome;
         for name in ["Z-PREFIX", "L-ZK-QUORUM"] {
             assert_eq!(*outcome(name), Outcome::Held, "{name}");
         }
@@ -85,32 +86,32 @@ fn a_full_disk_halts_its_broker_and_the_others_follow() {
 }
 
 #[test]
-fn killing_everything_loses_nothing_and_is_recovered_from() {
+fn killing_everything_loses_nothing_and_the_cluster_recovers() {
     check("kill-everything", 0..2);
 }
 
 #[test]
-fn power_loss_everywhere_loses_what_nobody_had_flushed() {
+fn power_loss_everywhere_loses_unflushed_records() {
     check("power-loss-everywhere", 0..2);
 }
 
 #[test]
-fn a_pod_without_its_volume_copies_what_it_had() {
+fn a_pod_without_its_volume_replicates_its_data_again() {
     check("pod-without-volume", 0..2);
 }
 
 #[test]
-fn a_quorum_that_forgot_loses_what_zookeeper_had_committed_and_is_reported() {
+fn a_quorum_with_empty_disks_loses_committed_transactions_and_is_reported() {
     let finished = run(&scenario("pods-without-volumes"), 0);
     assert_eq!(complaints(&finished), Vec::<String>::new());
     let permitted =
         |name| finished.judgement.reports.iter().find(|report| report.name == name).map(|law| law.permitted);
     assert_eq!(permitted("Z-LEADER-COMPLETENESS"), Some(1));
-    assert_eq!(permitted("J-LOST-WRITE"), Some(0), "records are Kafka's, and its disks are sound");
+    assert_eq!(permitted("J-LOST-WRITE"), Some(0), "Kafka's disks are intact, so no record is lost");
 }
 
 #[test]
-fn a_controller_without_its_disk_helps_to_forget_unless_voters_can_change() {
+fn a_controller_without_its_disk_can_lose_metadata_unless_the_quorum_is_dynamic() {
     let permitted = |name| {
         let finished = run(&scenario(name), 0);
         assert_eq!(complaints(&finished), Vec::<String>::new(), "{name}");
@@ -127,7 +128,7 @@ fn lost_controllers_can_be_removed_by_a_majority_of_the_others_alone() {
     let finished = run(&scenario("two-of-three-controllers-lost"), 0);
     assert_eq!(complaints(&finished), Vec::<String>::new());
     let report = finished.judgement.reports.iter().find(|report| report.name == "L-ONE-CONTROLLER");
-    assert_eq!(report.map(|law| law.permitted), Some(1), "nobody can lead any more");
+    assert_eq!(report.map(|law| law.permitted), Some(1), "no leader can be elected any more");
 }
 
 #[test]
@@ -136,16 +137,16 @@ fn consumer_groups_survive_a_wan_cut() {
 }
 
 #[test]
-fn stretch_cluster_holds_its_laws() {
+fn stretch_cluster_passes_its_invariants() {
     check("stretch-cluster", 0..4);
 }
 
-/// Laws that need what these scenarios do not show: a client that asks for the ends of logs, a run that goes on long after the deadline of
-/// recovery, and a mirror whose copies keep their names (`mirrors.rs` has one).
+/// Invariants that these scenarios do not exercise. They need a client that queries end offsets, a run that continues
+/// long after the recovery deadline, or a mirror that keeps topic names (`mirrors.rs` has one).
 const NOT_SHOWN: [&str; 4] = ["J-OFFSET-REGRESS", "L-NO-CHURN", "L-NO-SPURIOUS-FENCING", "M-NO-LOOP"];
 
 #[test]
-fn every_law_is_exercised_by_the_library() {
+fn every_invariant_is_exercised_by_the_library() {
     let mut silent: Option<Vec<&str>> = None;
     let shown = [
         ("consumer-group-wan-cut", 0..2),
@@ -165,5 +166,5 @@ fn every_law_is_exercised_by_the_library() {
     }
     let mut silent = silent.unwrap_or_default();
     silent.retain(|name| !NOT_SHOWN.contains(name));
-    assert_eq!(silent, Vec::<&str>::new(), "laws that no seed exercises prove nothing");
+    assert_eq!(silent, Vec::<&str>::new(), "these invariants were not exercised by any seed");
 }

@@ -1,4 +1,4 @@
-//! What a scenario file says of a link or of the inside of a site is what packets meet there: no word is taken and ignored.
+//! Every setting of a link or LAN affects its packets: none is parsed and then ignored.
 
 use std::collections::BTreeMap;
 
@@ -34,7 +34,8 @@ phases: {{faults: 10s, quiet_hold: 5s}}
     )
 }
 
-/// Each of netem's words, on a line that it can be seen on: a copy means nothing to a stream, but it takes its time on a narrow line.
+/// Each netem setting, on a link where it has a visible effect. For example, TCP discards a duplicate, but the
+/// duplicate still uses bandwidth on a limited link.
 const WORDS: &[&str] = &[
     "delay: 10ms",
     "delay: 10ms, jitter: 1ms",
@@ -67,18 +68,18 @@ fn check(of: impl Fn(&str) -> String) {
         let finished = run(&scenario, 1);
         assert_eq!(complaints(&finished), [] as [String; 0], "{words}");
         if let Some(other) = seen.insert(finished.outcome.fingerprint, words) {
-            panic!("`{words}` is as `{other}`");
+            panic!("`{words}` gives the same run as `{other}`");
         }
     }
 }
 
 #[test]
-fn every_word_of_a_link_changes_what_packets_meet() {
+fn every_link_setting_changes_the_run() {
     check(|words| text(words, "{delay: 100us}", "{delay: 10us}"));
 }
 
 #[test]
-fn every_word_of_a_lan_changes_what_packets_meet() {
+fn every_lan_setting_changes_the_run() {
     check(|words| text("delay: 5ms", &format!("{{{words}}}"), "{delay: 10us}"));
 }
 
@@ -87,5 +88,5 @@ fn a_loopback_has_a_delay_and_nothing_else() {
     let errors = Scenario::parse("links.yaml", &text("delay: 5ms", "{delay: 1ms}", "{delay: 1ms, loss: 1%}"));
     let errors: Vec<String> = errors.expect_err("a loopback loses nothing").iter().map(ToString::to_string).collect();
     assert_eq!(errors.len(), 1, "{errors:?}");
-    assert!(errors[0].contains("links.yaml:5") && errors[0].contains("a loopback has a `delay`"), "{errors:?}");
+    assert!(errors[0].contains("links.yaml:5") && errors[0].contains("`loopback` accepts only `delay`"), "{errors:?}");
 }

@@ -1,4 +1,4 @@
-//! A setting that promises little loses data, is found out, and replays.
+//! Settings with weak durability lose data; the loss is detected and can be replayed.
 
 use std::ops::ControlFlow;
 
@@ -10,7 +10,7 @@ use sim::run::{Run, Simulator};
 
 use crate::scenario;
 
-/// Some seed of `name` must break its bound on losses without breaking a law, and repeat exactly.
+/// Asserts that some seed of `name` exceeds its limit on losses without violating an invariant, and replays exactly.
 fn check(name: &str) {
     let scenario = scenario(name);
     let lossy = (0..10).find_map(|seed| {
@@ -25,7 +25,7 @@ fn check(name: &str) {
     });
     let (seed, schedule, checkpoints, finished) = lossy.expect("one seed of ten loses an acknowledged record");
     let broken = |report: &LawReport| matches!(report.outcome, Outcome::Broken(_));
-    assert!(!finished.judgement.reports.iter().any(broken), "what a setting does not promise is counted, not failed");
+    assert!(!finished.judgement.reports.iter().any(broken), "a loss that the configuration allows is not a violation");
     let violation = finished.outcome.violation.as_ref().expect("a scenario that permits no loss has failed");
     assert_eq!(violation.law, "expect.permitted_losses");
     let record = Record {
@@ -41,7 +41,7 @@ fn check(name: &str) {
 }
 
 #[test]
-fn acks_1_loses_what_one_host_alone_had() {
+fn acks_1_loses_unreplicated_records() {
     check("acks-1-loss");
 }
 

@@ -37,7 +37,7 @@ use scenarios::Scenario;
 use scenarios::schedule::Schedule;
 use sim::run::{Finished, Run};
 
-/// A scenario of the library.
+/// Returns a built-in scenario.
 fn scenario(name: &str) -> Scenario {
     let entry = scenarios::library::find(name).expect("the test names a scenario of the library");
     entry.scenario().expect("every scenario of the library is valid")
@@ -48,13 +48,13 @@ fn run(scenario: &Scenario, seed: u64) -> Finished {
     watch(scenario, seed, |_| {})
 }
 
-/// Runs a scenario and shows every observation to `watcher`.
+/// Runs a scenario and passes every observation to `watcher`.
 fn watch(scenario: &Scenario, seed: u64, mut watcher: impl FnMut(&Observed)) -> Finished {
     let schedule = Schedule::draw(scenario, seed);
     Run::new(scenario.clone(), seed, &schedule).finish(&mut watcher, &mut |_| ControlFlow::Continue(()))
 }
 
-/// What is wrong with a run, for a failing test.
+/// Returns the violations and unmet expectations of a run.
 fn complaints(finished: &Finished) -> Vec<String> {
     let broken = finished.judgement.reports.iter().filter_map(|report| match &report.outcome {
         models::laws::Outcome::Broken(violation) => Some(violation.to_string()),

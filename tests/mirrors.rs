@@ -1,4 +1,4 @@
-//! MirrorMaker between two clusters, against what was measured on real ones: Kafka 3.6.2, two sites 15 ms apart.
+//! MirrorMaker 2 compared with measurements on real clusters: Kafka 3.6.2, two sites 15 ms apart.
 
 use models::kafka::connect::ReplicationPolicy;
 use models::laws::{Law, MirrorFigures, Outcome};
@@ -10,14 +10,14 @@ use sim::run::Finished;
 
 use crate::{complaints, run, scenario, watch};
 
-/// How the cut of `mirror-wan-cut` is written.
+/// The cut of `mirror-wan-cut`, as it appears in YAML.
 const CUT: &str = "fault: cut, from: london, to: frankfurt, direction: both";
 
 fn mirror(finished: &Finished) -> &MirrorFigures {
     &finished.mirrors[0].figures
 }
 
-/// The scenario with other words in its file.
+/// Returns a built-in scenario after replacing text in its YAML.
 fn with(name: &str, changes: &[(&str, &str)]) -> Scenario {
     let text = changes.iter().fold(scenario(name).to_yaml(), |text, (from, to)| {
         assert!(text.contains(from), "`{from}` is not in {text}");
@@ -26,7 +26,7 @@ fn with(name: &str, changes: &[(&str, &str)]) -> Scenario {
     Scenario::parse("changed.yaml", &text).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"))
 }
 
-/// The seconds after the start-up in which more than a moment's records were missing.
+/// Returns the first and last second after the warm-up in which the mirror lagged by more than 1 s.
 fn behind(figures: &MirrorFigures, start: Instant) -> (u64, u64) {
     let late: Vec<u64> = figures
         .lag
@@ -38,18 +38,18 @@ fn behind(figures: &MirrorFigures, start: Instant) -> (u64, u64) {
 }
 
 #[test]
-fn a_cut_costs_a_mirror_beside_its_target_the_cut_and_some_seconds() {
+fn a_mirror_at_its_target_lags_for_the_cut_and_a_few_seconds_more() {
     let finished = run(&scenario("mirror-wan-cut"), 0);
     assert_eq!(complaints(&finished), Vec::<String>::new());
     let figures = mirror(&finished);
     assert_eq!((figures.duplicates, figures.missing), (0, 0));
-    // Measured: 1.2 to 6.8 s, and 2.4 s more for what had piled up.
+    // Measured: 1.2 to 6.8 s to resume, and 2.4 s more for the backlog.
     let (first, last) = behind(figures, finished.start);
     assert!((30..=33).contains(&first) && (90..=100).contains(&last), "behind from {first} s to {last} s");
 }
 
 #[test]
-fn a_mirror_beside_its_source_gets_no_tasks_for_five_minutes_after_a_cut() {
+fn a_mirror_at_its_source_gets_no_tasks_for_five_minutes_after_a_cut() {
     let mut told = Vec::new();
     let finished = watch(&scenario("mirror-beside-source"), 0, |seen| {
         if let Observation::MirrorTasks { tasks, held_back, .. } = seen.what {
@@ -61,15 +61,15 @@ fn a_mirror_beside_its_source_gets_no_tasks_for_five_minutes_after_a_cut() {
     let [(_, 1, false), (dropped, 0, false), (rejoined, 0, true), (again, 1, false)] = told[..] else {
         panic!("{told:?}")
     };
-    // The cut lasts from 30 to 60 s. Measured: dropped 13.1 to 14.7 s after its begin, rejoined 13 to 19 s after its end, and 313 to
-    // 320 s after that end there were tasks.
+    // The cut lasts from 30 to 60 s. Measured: tasks were dropped 13.1 to 14.7 s after it began; the worker rejoined 13
+    // to 19 s after it ended, and got tasks 313 to 320 s after it ended.
     assert!((42_000..=45_500).contains(&after(dropped)), "dropped after {}", after(dropped));
     assert!((60_500..=85_000).contains(&after(rejoined)), "rejoined after {}", after(rejoined));
     assert!((299_000..=303_000).contains(&(after(again) - after(rejoined))), "again after {}", after(again));
 }
 
 #[test]
-fn a_line_that_is_too_narrow_stops_a_mirror_altogether() {
+fn too_little_bandwidth_stops_a_mirror_completely() {
     let narrow = scenario("mirror-narrow-wan");
     let finished = run(&narrow, 0);
     let bounded = finished.judgement.reports.iter().find(|report| report.law == Law::LagBounded).unwrap();
@@ -80,8 +80,8 @@ fn a_line_that_is_too_narrow_stops_a_mirror_altogether() {
 }
 
 #[test]
-fn a_killed_worker_copies_again_what_came_since_the_positions_were_stored() {
-    // The first positions are stored a minute after the first copy.
+fn a_killed_worker_duplicates_records_since_its_last_offset_flush() {
+    // Offsets are first flushed a minute after the first record is mirrored.
     let text = "at: 100s, for: 5s, fault: kill, process: mirror-active-standby-1";
     let killed = with("mirror-wan-cut", &[(&format!("at: 30s, for: 1m, {CUT}"), text)]);
     let mut begins = Vec::new();
@@ -101,7 +101,7 @@ fn a_killed_worker_copies_again_what_came_since_the_positions_were_stored() {
 }
 
 #[test]
-fn a_worker_that_is_told_to_stop_leaves_nothing_to_be_copied_again() {
+fn a_worker_that_stops_gracefully_causes_no_duplicates() {
     let text = "fault: stop, process: mirror-active-standby-1";
     let stopped = with("mirror-wan-cut", &[(CUT, text)]);
     let finished = run(&stopped, 0);
@@ -110,11 +110,15 @@ fn a_worker_that_is_told_to_stop_leaves_nothing_to_be_copied_again() {
 }
 
 #[test]
-fn a_random_seed_finds_the_group_that_fails_over_behind_records_it_has_not_read() {
+fn a_random_seed_finds_a_group_that_skips_records_on_failover() {
     let scenario = scenario("mirror-restart-then-source-lost");
     let shown = scenario.demonstrates.as_ref().unwrap();
     let broken = |seed: &u64| complaints(&run(&scenario, *seed)).iter().any(|complaint| complaint.contains(&shown.law));
-    assert!((0..u64::from(shown.within)).any(|seed| broken(&seed)), "no seed below {} shows it", shown.within);
+    assert!(
+        (0..u64::from(shown.within)).any(|seed| broken(&seed)),
+        "no seed below {} violates the invariant",
+        shown.within
+    );
 }
 
 #[test]
@@ -133,7 +137,7 @@ fn only_chosen_topics_are_copied() {
 }
 
 #[test]
-fn a_file_says_what_is_wrong_with_a_mirror() {
+fn an_invalid_mirror_is_reported_with_its_field() {
     let text = scenario("mirror-wan-cut").to_yaml();
     let errors = |from: &str, to: &str| -> Vec<String> {
         assert!(text.contains(from), "`{from}` is not in {text}");
@@ -165,7 +169,7 @@ fn a_file_says_what_is_wrong_with_a_mirror() {
 }
 
 #[test]
-fn two_mirrors_that_keep_names_copy_each_others_copies() {
+fn two_mirrors_with_identity_policy_form_a_loop() {
     let mut scenario = with("mirror-wan-cut", &[("partitions: 1\n", "partitions: 10\n")]);
     scenario.faults.clear();
     scenario.phases.faults = Span::from_secs(10);

@@ -1,4 +1,4 @@
-//! A monitor sees the brokers of its own side of a cut: what adds up to one in the cluster may be none, or too many, for it.
+//! During a cut, a metrics scraper reaches only the brokers on its side, so its sum of active controllers may be wrong.
 
 use std::collections::BTreeMap;
 

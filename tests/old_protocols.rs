@@ -1,4 +1,5 @@
-//! The rules of older protocols among brokers hold the laws as well: they were replaced for other reasons, or are repaired.
+//! Older inter-broker protocols also satisfy the invariants: they were replaced for other reasons, or their bugs are
+//! fixed here.
 
 use models::kafka::inter_broker_protocol::ProtocolVersion;
 use models::kafka::znode;
@@ -9,7 +10,7 @@ use scenarios::Scenario;
 
 use crate::{complaints, run, scenario, watch};
 
-/// What a run has shown of the old rules.
+/// Counts of the mechanisms that distinguish the protocols.
 #[derive(Default)]
 struct Seen {
     epoch_queries: u32,
@@ -43,14 +44,14 @@ fn check(protocol: &str, seeds: std::ops::Range<u64>) -> Seen {
 }
 
 #[test]
-fn the_rules_of_2_6_hold_the_laws() {
+fn protocol_2_6_passes_the_invariants() {
     let seen = check("2.6", 0..6);
     assert!(seen.epoch_queries > 0 && seen.notifications > 0, "leaders write the ISR, followers ask for epochs");
-    assert_eq!(seen.divergences, 0, "no fetch tells where logs part");
+    assert_eq!(seen.divergences, 0, "fetch responses report no diverging epoch");
 }
 
-/// Broker 3 stands still for longer than its session, while brokers 2 and 4 do not hear of broker 1: whoever leads beside the
-/// controller, and cannot hear it, takes broker 3 back before that has registered again.
+/// Broker 3 pauses for longer than its session, while brokers 2 and 4 are cut off from broker 1. A leader that cannot
+/// reach the controller adds broker 3 back to the ISR before it has registered again.
 const UNTOLD_LEADER: &str = "
 name: untold-leader
 topology:
@@ -95,7 +96,7 @@ schedule:
 ";
 
 #[test]
-fn a_leader_that_writes_the_isr_without_having_heard_is_reported_and_no_more() {
+fn an_isr_write_from_stale_metadata_is_reported_but_allowed() {
     let scenario = Scenario::parse("untold-leader.yaml", UNTOLD_LEADER).expect("a valid scenario");
     let mut permitted = 0;
     for seed in 0..4 {
@@ -104,17 +105,18 @@ fn a_leader_that_writes_the_isr_without_having_heard_is_reported_and_no_more() {
         let reports = finished.judgement.reports.iter().filter(|report| report.name == "R-NO-FENCED-IN-ISR");
         permitted += reports.map(|report| report.permitted).sum::<u64>();
     }
-    assert!(permitted > 0, "some leader took broker 3 back before it had registered");
+    assert!(permitted > 0, "no leader added broker 3 back before it had registered");
 }
 
 #[test]
-fn the_rules_of_2_7_hold_the_laws() {
+fn protocol_2_7_passes_the_invariants() {
     let seen = check("2.7-IV1", 0..3);
     assert!(seen.divergences > 0 && seen.notifications > 0, "leaders still write the ISR");
-    assert_eq!(seen.epoch_queries, 0, "fetches tell where logs part");
+    assert_eq!(seen.epoch_queries, 0, "fetch responses report diverging epochs");
 }
 
-/// Kafka 2.0 as a published test ran it: the leader reaches neither ZooKeeper nor its followers for a minute, clients do reach it.
+/// A published test of Kafka 2.0: for a minute, the leader reaches neither ZooKeeper nor its followers, but clients
+/// reach it.
 const LEADER_WITHOUT_ZOOKEEPER: &str = "
 name: leader-without-zookeeper
 topology:
@@ -141,7 +143,7 @@ schedule:
 ";
 
 #[test]
-fn a_leader_that_waits_for_zookeeper_takes_no_writes_up_to_3_0() {
+fn a_leader_that_waits_for_zookeeper_accepts_no_writes_up_to_3_0() {
     let lost = |version: &str| {
         let text = LEADER_WITHOUT_ZOOKEEPER.replace("VERSION", version);
         let finished = run(&Scenario::parse("leader-without-zookeeper.yaml", &text).expect("a valid scenario"), 1);
@@ -149,12 +151,12 @@ fn a_leader_that_waits_for_zookeeper_takes_no_writes_up_to_3_0() {
         let reports = finished.judgement.reports.iter().filter(|report| report.name == "J-UNSEEN");
         reports.map(|report| report.permitted).sum::<u64>()
     };
-    // It notices after 10 to 15 s that its followers lag, and writes the ISR; 50 records come each second.
+    // After 10 to 15 s the leader notices that its followers lag, and blocks writing the ISR. The rate is 50 records/s.
     for version in ["fixed", "3.0.2"] {
         let lost = lost(version);
         assert!((500..=750).contains(&lost), "{version} lost {lost}");
     }
-    // The lock was free again in 3.1: it acknowledges for the whole minute.
+    // Since 3.1 the leader does not hold the lock while it waits, so it acknowledges writes for the whole minute.
     let lost = lost("3.1.0");
     assert!(lost > 2_000, "3.1.0 lost {lost}");
 }

@@ -1,4 +1,4 @@
-//! What a crate of a user's own may hold: these paths stay.
+//! The public API that users' own tests rely on. These paths must keep working.
 
 use std::ops::ControlFlow;
 
@@ -8,7 +8,7 @@ use replay::subject::Subject;
 use scenarios::{Scenario, schedule::Schedule};
 use sim::run::Simulator;
 
-/// In a crate of a user's own it is called so.
+/// A user's crate would include its own scenario file here.
 use sim as faultline;
 
 const CLUSTER: &str = include_str!("../scenarios/library/wan-cut-one-controller.yaml");
@@ -34,11 +34,11 @@ fn records_and_observations_keep_their_names() {
 }
 
 #[test]
-fn a_check_runs_every_seed_and_leaves_the_smallest_failure() {
+fn a_check_runs_every_seed_and_saves_the_lowest_failing_one() {
     faultline::check("three-zookeepers-2-1").seeds(0..3).assert_lawful();
     let folder = tempfile::tempdir().unwrap();
     let failure =
-        faultline::check("no-min-isr").seeds(4..7).leaves_in(folder.path()).run().unwrap().expect("it breaks");
+        faultline::check("no-min-isr").seeds(4..7).leaves_in(folder.path()).run().unwrap().expect("the scenario fails");
     assert_eq!((failure.seed, failure.law.as_str()), (4, "R-ACK-RULE"));
     let record = replay::file::read(failure.replay.as_ref().unwrap()).unwrap();
     assert_eq!(record.outcome.violation.map(|broken| broken.law), Some("R-ACK-RULE".to_owned()));
@@ -48,11 +48,11 @@ fn a_check_runs_every_seed_and_leaves_the_smallest_failure() {
 }
 
 #[test]
-fn what_cannot_be_checked_is_an_error_and_no_green_test() {
+fn a_check_that_cannot_run_is_an_error() {
     let error = |check: faultline::Check| check.run().unwrap_err().to_string();
     assert!(error(faultline::check("missing.yaml")).starts_with("missing.yaml: "));
     assert!(error(faultline::check("strech-cluster")).contains("`stretch-cluster`"));
-    assert!(error(faultline::check("no-min-isr").seeds(3..3)).contains("holds no seed"));
+    assert!(error(faultline::check("no-min-isr").seeds(3..3)).contains("the seed range 3..3 is empty"));
     let built = Scenario::library("no-min-isr")
         .and_then(|scenario| scenario.fault(faultline::at(1), faultline::lasting(1), faultline::kill("broker77")));
     assert!(error(faultline::check(built)).contains("broker77"));

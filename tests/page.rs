@@ -20,7 +20,7 @@ fn page(name: &str, seed: u64) -> Page {
 }
 
 #[test]
-fn a_page_shows_two_controllers_and_whom_the_cut_hit() {
+fn a_page_shows_two_controllers_and_the_processes_that_were_cut_off() {
     let page = page("wan-cut-two-controllers", 0);
     let most = |title: &str| {
         let plot = page.plots.iter().find(|plot| plot.title == title).unwrap();
@@ -35,7 +35,7 @@ fn a_page_shows_two_controllers_and_whom_the_cut_hit() {
         page.lanes.iter().flat_map(|lane| lane.states.iter().filter(|one| one.state == "controller")).collect();
     let together = |(a, b): (usize, usize)| active[a].from < active[b].to && active[b].from < active[a].to;
     assert!((0..active.len()).any(|b| (0..b).any(|a| together((a, b)))), "{active:?}");
-    // Every row is without gaps, from its first state to the end.
+    // Each swimlane is contiguous from its first state to the end.
     for lane in page.lanes.iter().filter(|lane| !lane.states.is_empty()) {
         assert!(lane.states.windows(2).all(|pair| pair[0].to == pair[1].from), "{lane:?}");
         assert_eq!(lane.states.last().unwrap().to, page.to, "{}", lane.name);

@@ -31,7 +31,7 @@ fn is_excused_by(finished: &Finished, permit: Permit) -> bool {
 }
 
 #[test]
-fn a_sound_cluster_recovers_without_the_lost_part() {
+fn a_resilient_cluster_recovers_without_the_lost_part() {
     for (base, fault) in [
         ("three-zones", "fault: host-crash, host: zone-a"),
         ("three-zones", "fault: cut, from: zone-b, direction: both"),
@@ -70,7 +70,7 @@ fn a_cluster_that_cannot_survive_does_not_recover_and_violates_nothing() {
 
 #[test]
 fn survivors_that_should_recover_and_do_not_violate_liveness() {
-    // The session outlasts the quiet phase, so the dead broker is never fenced and keeps its partitions.
+    // The session outlasts the recovery phase, so the dead broker is never fenced and keeps its partitions.
     let more = "cluster: {kafka: {options: {broker.session.timeout.ms: 900000}}}";
     let mut scenario = parse("three-zones", "{at: 10s, for: forever, fault: host-crash, host: zone-a}", more).unwrap();
     scenario.phases.quiet_limit = Some(Span::from_secs(60));

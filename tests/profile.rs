@@ -1,24 +1,24 @@
-//! The chaos of `stretch-cluster` is rough enough to mean something, and nothing breaks in it.
+//! The random faults of `stretch-cluster` are severe enough to reach interesting states, and violate no invariant.
 
 use models::laws::Coverage;
 
 use crate::{complaints, run, scenario};
 
-/// Seeds that are run; the survey of the command line runs more.
+/// Number of seeds to run; `sim survey` runs more.
 const SEEDS: u64 = 30;
-/// Least share of seeds that must reach each state, in percent. A profile below it is too mild to judge recovery by.
+/// Minimum percentage of seeds that must reach each state. Below it, the profile is too mild to test recovery.
 const LEAST_PERCENT: u64 = 10;
 /// Needs `unclean.leader.election.enable`, which the stretch cluster leaves off.
 const NOT_WANTED: &str = "unclean election";
 
 #[test]
-fn each_hardship_is_met_by_a_tenth_of_the_seeds_and_no_law_breaks() {
+fn each_state_is_reached_by_a_tenth_of_the_seeds_without_a_violation() {
     let scenario = scenario("stretch-cluster");
     let half = |odd: u64| {
         let scenario = scenario.clone();
         move || (0..SEEDS / 2).map(|i| one(&scenario, 2 * i + odd)).collect::<Vec<_>>()
     };
-    // Two threads, since two cores are what a small machine has; runs share nothing.
+    // Use two threads, as small machines have two cores. The runs are independent.
     let coverages: Vec<Coverage> = std::thread::scope(|scope| {
         let halves = [scope.spawn(half(0)), scope.spawn(half(1))];
         halves.into_iter().flat_map(|h| h.join().expect("no run panics")).collect()

@@ -1,4 +1,4 @@
-//! Failures of defects shrink to what brings them about, and what is left still fails when something unrelated changes.
+//! Failures from known bugs shrink to their cause, and the result still fails after an unrelated change.
 
 use models::defect::{Defect, Defects};
 use models::time::Span;
@@ -11,7 +11,7 @@ use sim::run::Simulator;
 
 use crate::{run, scenario};
 
-/// The stretch cluster as campaigns run it, with a defect switched on.
+/// Returns the stretch cluster as campaigns run it, with a known bug enabled.
 fn with_defect(defect: Defect) -> Scenario {
     let mut scenario = scenario("stretch-cluster");
     scenario.cluster.kafka.defects = Defects::NONE.with(defect);
@@ -20,11 +20,11 @@ fn with_defect(defect: Defect) -> Scenario {
     scenario
 }
 
-/// The first seed whose run breaks a law, of those that draw at least three faults.
+/// Returns the first seed that has at least three faults and violates an invariant.
 fn failure(scenario: &Scenario) -> (u64, BrokenLaw) {
     let rich = |seed: &u64| Schedule::draw(scenario, *seed).faults.len() >= 3;
     let broken = |seed| Some((seed, run(scenario, seed).outcome.violation?));
-    (0..60).filter(rich).find_map(broken).expect("one of the seeds breaks a law")
+    (0..60).filter(rich).find_map(broken).expect("one of the seeds violates an invariant")
 }
 
 fn shrink_seed(scenario: &Scenario, seed: u64, law: &str, jobs: usize) -> Shrunk {
@@ -32,14 +32,14 @@ fn shrink_seed(scenario: &Scenario, seed: u64, law: &str, jobs: usize) -> Shrunk
     let case = Case::new(scenario, seeds, &Schedule::draw(scenario, seed));
     let target = Target { law: law.to_owned(), signature: None, seeds };
     let budget = Budget { runs: None, over: &|| false, jobs };
-    shrink(&case, &target, &Simulator, &budget, &()).expect("the run breaks the law")
+    shrink(&case, &target, &Simulator, &budget, &()).expect("the run violates the invariant")
 }
 
 fn law_of(scenario: &Scenario, seed: u64) -> Option<String> {
     run(scenario, seed).outcome.violation.map(|broken| broken.law)
 }
 
-/// An application more, with streams of its own, that has nothing to do with the failure.
+/// Adds an unrelated client, which has its own RNG streams.
 fn with_bystander(scenario: &Scenario) -> Scenario {
     let mut scenario = scenario.clone();
     let servers = scenario.cluster.zookeeper.servers.iter().map(|server| server.sid).collect();
@@ -50,7 +50,7 @@ fn with_bystander(scenario: &Scenario) -> Scenario {
     scenario
 }
 
-/// Shrinks a failure and checks everything that is promised of the result. Returns it.
+/// Shrinks a failure, checks every guarantee about the result, and returns it.
 fn check(defect: Defect, most_faults: usize) -> Shrunk {
     let whole = with_defect(defect);
     let (seed, broken) = failure(&whole);
@@ -63,7 +63,7 @@ fn check(defect: Defect, most_faults: usize) -> Shrunk {
     let read = Scenario::parse("small.yaml", &small.to_yaml()).unwrap_or_else(|errors| panic!("{errors:?}\n{told}"));
     assert_eq!(law_of(&read, seed).as_ref(), Some(&broken.law), "{told}");
     assert!(shrunk.robustness.is_some_and(|robustness| robustness.stands), "{told}");
-    assert_eq!(law_of(&with_bystander(small), seed).as_ref(), Some(&broken.law), "with somebody more: {told}");
+    assert_eq!(law_of(&with_bystander(small), seed).as_ref(), Some(&broken.law), "with an extra client: {told}");
     let robustly = |scenario: &Scenario| {
         let copies = std::iter::once(scenario.clone()).chain(replay::shrink::disturbed(scenario));
         copies.into_iter().all(|scenario| law_of(&scenario, seed).as_ref() == Some(&broken.law))
@@ -71,13 +71,13 @@ fn check(defect: Defect, most_faults: usize) -> Shrunk {
     for index in 0..small.faults.len() {
         let mut fewer = small.clone();
         fewer.faults.remove(index);
-        assert!(!robustly(&fewer), "fault {index} can go: {told}");
+        assert!(!robustly(&fewer), "fault {index} is unnecessary: {told}");
     }
     shrunk
 }
 
 #[test]
-fn a_lost_guard_of_the_isr_shrinks_to_one_fault() {
+fn an_ignored_min_isr_shrinks_to_one_fault() {
     check(Defect::NoMinIsr, 1);
 }
 
@@ -89,7 +89,7 @@ fn a_truncation_to_the_high_watermark_shrinks_to_one_fault() {
 }
 
 #[test]
-fn threads_do_not_change_what_comes_out() {
+fn the_number_of_threads_does_not_change_the_result() {
     let scenario = scenario("hw-truncation");
     let law = law_of(&scenario, 0).expect("the scenario shows a defect");
     let (one, three) = (shrink_seed(&scenario, 0, &law, 1), shrink_seed(&scenario, 0, &law, 3));

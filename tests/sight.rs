@@ -1,4 +1,4 @@
-//! A cluster of which only clients and znodes tell, as a real one, is judged by what they tell.
+//! The invariants can be checked from client events and znodes alone, as on a real cluster.
 
 use std::ops::ControlFlow;
 
@@ -12,7 +12,7 @@ use sim::run::Run;
 
 use crate::scenario;
 
-/// What clients did, and the znodes as somebody read them at the first ZooKeeper server.
+/// Returns the client events of a run, and the znode changes as read at the first ZooKeeper server.
 fn seen_from_outside(scenario: &Scenario) -> (Vec<Observed>, Instant) {
     let server = scenario.deployment().zookeepers().next().expect("there is an ensemble").1;
     let mut seen = Vec::new();
@@ -54,7 +54,7 @@ fn count(judgement: &Judgement, is: fn(&Outcome) -> bool) -> usize {
 }
 
 #[test]
-fn silence_is_no_breach_and_a_loss_is_found() {
+fn missing_observations_are_not_violations_and_a_loss_is_found() {
     let mut scenario = scenario("wan-cut-one-controller");
     scenario.phases.faults = Span::from_secs(20);
     let (mut seen, ended) = seen_from_outside(&scenario);

@@ -1,4 +1,4 @@
-//! Winding a run: wherever the tape is wound to, and from wherever, the run stands as if it had come straight there.
+//! Seeking in a recorded run gives the same state as running straight to that point.
 
 use std::ops::ControlFlow;
 
@@ -31,7 +31,7 @@ fn state(head: &Head) -> (u64, u64, String) {
 #[test]
 fn every_way_to_a_moment_leads_to_the_same_state() {
     let mut checkpoints = Vec::new();
-    // Few snapshots, so that thinning has work to do.
+    // Allow few snapshots, so that they have to be thinned.
     let mut tape = Tape::record(run(), 6, &mut |checkpoint| checkpoints.push(checkpoint));
     let whole = run().finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
     assert_eq!(tape.end(), whole.outcome.ended);
@@ -56,10 +56,10 @@ fn every_way_to_a_moment_leads_to_the_same_state() {
 }
 
 #[test]
-fn what_is_passed_forwards_is_passed_backwards_in_the_other_order() {
+fn stepping_back_visits_the_same_states_in_reverse() {
     let mut tape = Tape::record(run(), 8, &mut |_| {});
     let is_input = |noted: &NodeNoted| matches!(noted.what, What::Input(_));
-    // Over the border of a snapshot.
+    // Cross a snapshot boundary.
     let (_, distance) = tape.density();
     tape.wind_to_step(2 * distance - 60);
     let mut places = Vec::new();

@@ -1,5 +1,5 @@
-//! W1 on nexosim, as its documentation has one write it: a model a participant, an output a peer, one thread. It knows no
-//! network, so the receiver draws the latency and schedules the delivery on itself.
+//! W1 on nexosim, written as its documentation recommends: one model per participant, one output per peer, one thread.
+//! Nexosim has no network model, so the receiver samples the latency and schedules the delivery to itself.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -17,7 +17,7 @@ use super::{CLIENT, DRAIN, FOLLOWERS, Kind, Message, Outcome, Plan, Tally, is_fa
 const NEAR: Span = Span::from_us(500);
 const FAR: (Span, Span) = (Span::from_ms(13), Span::from_ms(17));
 
-/// A message on its way.
+/// A message in flight.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 struct Letter {
     from: u16,
@@ -31,7 +31,7 @@ struct Participant {
     outputs: Vec<Output<Letter>>,
 }
 
-/// What belongs to a participant besides its ports.
+/// A participant's state apart from its ports.
 struct Surroundings {
     id: u16,
     plan: Plan,
@@ -39,12 +39,12 @@ struct Surroundings {
     tally: Arc<Mutex<Tally>>,
     next_id: u32,
     last_id: u32,
-    /// Of node 0: which records it has answered.
+    /// On node 0: which records have been answered.
     answered: Vec<bool>,
 }
 
 impl Surroundings {
-    /// When a letter that leaves now arrives; `None` if the sites are cut off from each other.
+    /// Returns the latency of a message sent now, or `None` if the partition drops it.
     fn transit(&mut self, from: u16, now: Duration) -> Option<Duration> {
         if is_far(from) == is_far(self.id) {
             return Some(duration(NEAR));
@@ -86,7 +86,7 @@ impl Participant {
         self.outputs[usize::from(to)].send(Letter { from, kind, id }).await;
     }
 
-    /// A letter sets out for here.
+    /// Schedules the delivery of a message that was just sent to this participant.
     async fn dispatch(&mut self, letter: Letter, cx: &Context<Self>, me: &mut Surroundings) {
         if let Some(after) = me.transit(letter.from, elapsed(cx)) {
             cx.schedule_event(after, schedulable!(Self::hear), letter).expect("it arrives later");
@@ -123,7 +123,7 @@ fn elapsed(cx: &Context<Participant>) -> Duration {
     cx.time().duration_since(MonotonicTime::EPOCH)
 }
 
-/// What a participant is built from.
+/// The prototype of a participant.
 struct Draft {
     outputs: Vec<Output<Letter>>,
     surroundings: Surroundings,
@@ -147,7 +147,7 @@ fn duration(span: Span) -> Duration {
 /// If nexosim reports an error.
 pub fn run(seed: u64, plan: Plan) -> Outcome {
     let tally = Arc::new(Mutex::new(Tally::default()));
-    // Two threads are slower, and their order is not the seed's.
+    // Two threads are slower, and their order is not deterministic.
     let mut bench = SimInit::with_num_threads(1);
     let mailboxes: Vec<Mailbox<Participant>> = (0..=CLIENT).map(|_| Mailbox::new()).collect();
     let drafts: Vec<_> = (0..=CLIENT)

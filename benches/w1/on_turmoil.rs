@@ -1,8 +1,8 @@
-//! W1 on turmoil, as its documentation has one write it: a task a host, UDP sockets, the default tick of 1 ms.
+//! W1 on turmoil, written as its documentation recommends: one task per host, UDP sockets, the default tick of 1 ms.
 //!
-//! Ticks round 0.5 ms up to 1 ms, for latencies as for timers, and latencies between two bounds are drawn from an exponential
-//! distribution; the counts stay the same. A datagram carries the five bytes
-//! that W1 needs rather than the hundred it stands for, which favours turmoil: it copies them.
+//! Ticks round 0.5 ms up to 1 ms, for latencies and timers alike, and latencies between two bounds are exponentially
+//! distributed; neither changes the counts. A datagram carries the five bytes that W1 needs instead of the nominal 100,
+//! which favours turmoil, since it copies them.
 
 use std::cell::RefCell;
 use std::net::SocketAddr;
@@ -27,7 +27,7 @@ struct Participant {
     tally: Rc<RefCell<Tally>>,
     next_id: u32,
     last_id: u32,
-    /// Of node 0: which records it has answered.
+    /// On node 0: which records have been answered.
     answered: Vec<bool>,
 }
 
@@ -40,7 +40,7 @@ impl Participant {
         let mut ticks = interval_at(Instant::now() + duration(first), duration(period));
         let mut datagram = [0; 5];
         loop {
-            // In a fixed order, or tokio draws one from a source of its own.
+            // Poll in a fixed order; otherwise tokio picks one with its own RNG.
             tokio::select! {
                 biased;
                 received = me.socket.recv_from(&mut datagram) => me.hear(datagram, received?.1)?,
@@ -86,7 +86,7 @@ impl Participant {
     }
 
     fn note(&self, kind: Kind, id: u32, from: SocketAddr) {
-        // Whoever is not among them would change the trace.
+        // An unknown sender would change the trace.
         let from = self.addresses.iter().position(|address| *address == from).unwrap_or(usize::from(u16::MAX));
         let now = turmoil::elapsed().as_nanos() as u64;
         self.tally.borrow_mut().note(now, (from as u16, self.id), Message { kind, id });
@@ -103,7 +103,7 @@ fn decode([kind, id @ ..]: [u8; 5]) -> Result<Message, String> {
     let kind = [Heartbeat, HeartbeatReply, Record, Replicate, Ack, Committed]
         .into_iter()
         .find(|known| *known as u8 == kind)
-        .ok_or_else(|| format!("nobody says {kind}"))?;
+        .ok_or_else(|| format!("unknown message kind {kind}"))?;
     Ok(Message { kind, id: u32::from_le_bytes(id) })
 }
 
@@ -145,7 +145,7 @@ pub fn run(seed: u64, plan: Plan) -> Outcome {
     tally.borrow().outcome()
 }
 
-/// All pairs of participants of which `wanted` holds.
+/// Returns all pairs of participants that satisfy `wanted`.
 fn pairs(wanted: impl Fn(u16, u16) -> bool) -> impl Iterator<Item = (usize, usize)> {
     (0..=CLIENT)
         .flat_map(|a| (0..a).map(move |b| (a, b)))

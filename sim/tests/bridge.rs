@@ -1,15 +1,15 @@
-//! `sim bridge` as a user runs it, on two hosts that each test makes for itself: network namespaces, joined by a wire.
-#![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "these hosts are real, and so is their time")]
+//! End-to-end tests of `sim bridge`. Each test creates two hosts: network namespaces joined by a veth pair.
+#![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "these hosts run in real time")]
 
 #[path = "bridge/histories.rs"]
 mod histories;
 
-use std::io::{BufRead, BufReader};
+use std::io::{BufRead, BufReader, Write};
 use std::path::Path;
 use std::process::{Child, ChildStdout, Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
-/// How long a host waits here for a sign of life, in seconds. There is one every 3 s.
+/// Seconds that a host waits for a heartbeat before it rolls back. Heartbeats are sent every 3 s.
 const LEASE: u64 = 8;
 
 fn sim() -> Command {
@@ -26,15 +26,15 @@ fn is_done(command: &str) -> bool {
     output(Command::new("sh").args(["-c", command])).status.success()
 }
 
-/// Two hosts, `a` and `b`, with a scenario that cuts them apart.
+/// Two hosts, `a` and `b`, and a scenario that partitions them.
 struct Lab {
-    /// In the names of its hosts, so that tests do not meet.
+    /// Prefix of the host names, unique to each test.
     name: String,
     folder: tempfile::TempDir,
 }
 
 impl Lab {
-    /// `None`, with the reason printed, where it cannot be made.
+    /// Creates the hosts. Reports the test as skipped and returns `None` if this machine cannot.
     fn new(name: &str, fault: &str) -> Option<Self> {
         let needs = "[ $(id -u) = 0 ] || exit; for tool in ip nft ping flock setsid unshare; do command -v $tool || exit; done; \
                      unshare -n true";
@@ -43,14 +43,15 @@ impl Lab {
             return None;
         }
         let name = format!("fl{name}{}", std::process::id() % 100_000);
-        let lab = Self { name: name.clone(), folder: tempfile::tempdir().expect("there is room") };
+        let lab =
+            Self { name: name.clone(), folder: tempfile::tempdir().expect("a temporary directory can be created") };
         let wire = format!(
             "ip netns add {name}a && ip netns add {name}b && ip -n {name}a link add eth0 type veth peer name eth0 netns {name}b && \
              ip -n {name}a addr add 10.77.0.1/24 dev eth0 && ip -n {name}b addr add 10.77.0.2/24 dev eth0 && \
              ip -n {name}a link set eth0 up && ip -n {name}b link set eth0 up"
         );
         if !is_done(&wire) {
-            skipped("no network namespaces can be made and joined here");
+            skipped("cannot create and connect network namespaces");
             return None;
         }
         let scenario = format!(
@@ -67,7 +68,7 @@ impl Lab {
     }
 
     fn write(&self, file: &str, text: &str) {
-        std::fs::write(self.folder.path().join(file), text).expect("there is room");
+        std::fs::write(self.folder.path().join(file), text).expect("the file can be written");
     }
 
     fn path(&self) -> &Path {
@@ -76,17 +77,18 @@ impl Lab {
 
     fn start(&self) -> (Child, BufReader<ChildStdout>) {
         let args = ["bridge", "run", "lab.yaml", "--inventory", "hosts.yaml"];
-        let mut run = sim().args(args).current_dir(self.path()).stdout(Stdio::piped()).spawn().expect("it can be run");
-        let out = BufReader::new(run.stdout.take().expect("it was asked for"));
+        let mut run =
+            sim().args(args).current_dir(self.path()).stdout(Stdio::piped()).spawn().expect("the binary runs");
+        let out = BufReader::new(run.stdout.take().expect("stdout is piped"));
         (run, out)
     }
 
-    /// Whether packets get from `a` to `b` and back.
+    /// Returns whether packets get from `a` to `b` and back.
     fn is_whole(&self) -> bool {
         is_done(&format!("ip netns exec {}a ping -c 1 -W 1 10.77.0.2", self.name))
     }
 
-    /// What of the bridge is left on `a` and `b`.
+    /// Lists the nftables rules and state directories that the bridge has left on `a` and `b`.
     fn left(&self) -> String {
         let look = |host| {
             format!("ip netns exec {}{host} nft list ruleset; ls -d /run/faultline/{}{host}", self.name, self.name)
@@ -102,12 +104,12 @@ impl Drop for Lab {
     }
 }
 
-#[expect(clippy::print_stderr, reason = "a test that is skipped says so")]
+/// Reports a skipped test on the real standard error, which the test harness does not capture.
 fn skipped(why: &str) {
-    eprintln!("skipped: {why}");
+    std::io::stderr().write_all(format!("skipped: {why}\n").as_bytes()).expect("standard error is writable");
 }
 
-/// Reads on until a line holds `text`.
+/// Reads up to the first line that contains `text`, and returns everything read.
 fn until(out: &mut impl BufRead, text: &str) -> String {
     let mut all = String::new();
     loop {
@@ -121,36 +123,36 @@ fn until(out: &mut impl BufRead, text: &str) -> String {
 }
 
 #[test]
-fn a_cut_is_real_while_it_lasts_and_leaves_nothing() {
+fn a_cut_blocks_traffic_until_it_ends_and_leaves_no_state() {
     let Some(lab) = Lab::new("cut", "{at: 100ms, for: 2s, fault: cut, between: [one, two]}") else { return };
     assert!(lab.is_whole(), "the hosts can reach each other");
     let (mut run, mut out) = lab.start();
     until(&mut out, "begins");
     until(&mut out, "begins");
-    assert!(!lab.is_whole(), "they cannot while the cut lasts");
-    until(&mut out, "is over");
-    until(&mut out, "is over");
-    assert!(lab.is_whole(), "they can again");
+    assert!(!lab.is_whole(), "the cut blocks traffic");
+    until(&mut out, "ends");
+    until(&mut out, "ends");
+    assert!(lab.is_whole(), "the cut has healed");
     until(&mut out, "b: clean");
-    assert_eq!(run.wait().expect("it ends").code(), Some(0));
+    assert_eq!(run.wait().expect("the process exits").code(), Some(0));
     assert_eq!(lab.left(), "");
 }
 
 #[test]
-fn with_its_controller_dead_a_host_heals_itself() {
+fn a_host_rolls_back_when_the_bridge_is_killed() {
     let Some(lab) = Lab::new("die", "{at: 0s, for: 4m, fault: cut, from: one, to: two}") else { return };
     let (mut run, mut out) = lab.start();
     until(&mut out, "begins");
-    assert!(!lab.is_whole(), "the cut is there");
-    // Without the shell that carries the orders out only the host's own timer is left.
+    assert!(!lab.is_whole(), "the cut is active");
+    // Kill the shell that executes the commands too, so that only the host's watchdog is left.
     let shells = shells(&format!("/run/faultline/{}b", lab.name));
     assert_eq!(shells.len(), 1, "the host has a shell");
     let killed = Instant::now();
     assert!(is_done(&format!("kill -9 {}", shells[0])));
     run.kill().expect("it can be killed");
-    run.wait().expect("it ends");
+    run.wait().expect("the process exits");
     while !lab.is_whole() {
-        assert!(killed.elapsed() < Duration::from_secs(LEASE + 20), "the cut outlives its controller:\n{}", lab.left());
+        assert!(killed.elapsed() < Duration::from_secs(LEASE + 20), "the cut outlives the bridge:\n{}", lab.left());
     }
     let clean = output(sim().args(["bridge", "clean", "--inventory", "hosts.yaml"]).current_dir(lab.path()));
     assert_eq!((clean.status.code(), lab.left()), (Some(0), String::new()), "{clean:?}");
@@ -158,15 +160,15 @@ fn with_its_controller_dead_a_host_heals_itself() {
     assert_eq!((again.status.code(), lab.left()), (Some(0), String::new()), "{again:?}");
 }
 
-/// The process ids in the names of the scripts that shells run from a folder.
+/// Returns the process ids of the shells that run scripts from `folder`, taken from the scripts' names.
 fn shells(folder: &str) -> Vec<String> {
-    let files = std::fs::read_dir(folder).expect("the host has a folder");
+    let files = std::fs::read_dir(folder).expect("the host has a state directory");
     let id = |name: String| name.strip_prefix("sent.").map(str::to_owned);
     files.filter_map(|file| id(file.ok()?.file_name().into_string().ok()?)).collect()
 }
 
 #[test]
-fn what_is_missing_is_said_before_anything_is_done() {
+fn failed_preconditions_are_reported_before_any_fault() {
     let Some(lab) = Lab::new("chk", "{at: 0s, for: 1s, fault: cut, between: [one, two]}") else { return };
     let hosts = std::fs::read_to_string(lab.path().join("hosts.yaml")).expect("it was written");
     lab.write("hosts.yaml", &hosts.replace("10.77.0.2", "10.77.0.3"));

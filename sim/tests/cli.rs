@@ -1,4 +1,4 @@
-//! The command as a user runs it: exit status, output, files.
+//! End-to-end tests of the command line: exit status, output and files.
 
 #[path = "cli/audit.rs"]
 mod audit;
@@ -43,11 +43,11 @@ fn errors(output: &Output) -> String {
 }
 
 fn folder() -> tempfile::TempDir {
-    tempfile::tempdir().expect("a temporary folder can be made")
+    tempfile::tempdir().expect("a temporary directory can be created")
 }
 
 #[test]
-fn a_clean_run_tells_its_story_and_its_record_verifies() {
+fn a_passing_run_prints_its_report_and_its_recording_replays() {
     let folder = folder();
     let run = sim(folder.path(), &["--seed", "7", "--duration", "60s", "--record", "seven.flt"]);
     let story = text(&run);
@@ -65,7 +65,7 @@ fn a_clean_run_tells_its_story_and_its_record_verifies() {
 }
 
 #[test]
-fn a_run_that_loses_data_exits_with_1_and_leaves_a_file_that_repeats_it() {
+fn a_run_that_loses_data_exits_with_1_and_writes_a_replay_file() {
     let folder = folder();
     let lossy = (0..10).map(|seed| (seed, sim(folder.path(), &["run", "acks-1-loss", "--seed", &seed.to_string()])));
     let (seed, run) =
@@ -83,7 +83,7 @@ fn a_run_that_loses_data_exits_with_1_and_leaves_a_file_that_repeats_it() {
 }
 
 #[test]
-fn a_breach_is_explained_by_what_it_takes_and_what_led_to_it() {
+fn explain_lists_the_necessary_faults_and_the_events_before_a_violation() {
     let folder = folder();
     sim(folder.path(), &["run", "hw-truncation", "--seed", "1", "-q"]);
     let explained = sim(folder.path(), &["explain", "hw-truncation-1.flt"]);
@@ -104,7 +104,7 @@ fn a_breach_is_explained_by_what_it_takes_and_what_led_to_it() {
 }
 
 #[test]
-fn two_runs_are_told_apart_by_what_they_are_given_and_where_they_part() {
+fn diff_reports_the_differing_inputs_and_the_first_divergence() {
     let folder = folder();
     let diff = |one: &str, other: &str| text(&sim(folder.path(), &["diff", one, other]));
     let same = diff("three-zookeepers-2-1@3", "three-zookeepers-2-1@3");
@@ -131,7 +131,7 @@ fn bad_input_exits_with_2_and_says_what_would_be_valid() {
         (&["run", "bad.yaml"], "bad.yaml:2"),
         (&["replay", "foreign.flt"], "foreign.flt: not a Faultline replay file"),
         (&["replay", "missing.flt"], "missing.flt: "),
-        (&["replay", "bad.yaml"], "`sim run bad.yaml --record FILE` makes one of a scenario"),
+        (&["replay", "bad.yaml"], "`sim run bad.yaml --record FILE` records a scenario"),
         (&["--seed", "x"], "invalid value 'x'"),
         (&["--seed", "1", "--duration", "soon"], "--duration soon: expected a length of time with its unit"),
         (
@@ -153,7 +153,7 @@ fn bad_input_exits_with_2_and_says_what_would_be_valid() {
 }
 
 #[test]
-fn a_known_breach_is_counted_and_what_else_is_broken_still_fails() {
+fn a_known_violation_is_counted_and_other_violations_still_fail() {
     let folder = folder();
     let run = |law: &[&str]| {
         let output =
@@ -165,16 +165,16 @@ fn a_known_breach_is_counted_and_what_else_is_broken_still_fails() {
     assert!(story.contains("FAIL  R-NO-FULL-TRUNCATION violated"), "{story}");
     let (code, story) = run(&["--known-breach", "R-NO-FULL-TRUNCATION"]);
     assert_eq!(code, Some(0), "{story}");
-    assert!(story.contains("known to be broken, as the scenario says\n    R-NO-FULL-TRUNCATION "), "{story}");
-    // What is known goes with the record.
+    assert!(story.contains("the scenario lists this as a known violation\n    R-NO-FULL-TRUNCATION "), "{story}");
+    // The replay file stores the known violations.
     assert_eq!(sim(folder.path(), &["replay", "it.flt"]).status.code(), Some(0));
     let output = sim(folder.path(), &["run", "hw-truncation", "--known-breach", "R-CANDIDATE-COMPLETE"]);
     assert!(text(&output).contains("FAIL  R-TRUNC-BELOW-HW violated"), "{}", text(&output));
 }
 
-/// Thousands of runs are compared by one word; what keeps their events in order must not show in it.
+/// The campaign fingerprint must not depend on the event queue or the number of threads.
 #[test]
-fn a_survey_comes_to_the_same_with_every_queue_and_any_number_of_jobs() {
+fn a_survey_has_the_same_result_with_every_queue_and_any_number_of_jobs() {
     let base = ["survey", "--seeds", "0..3", "--duration", "20s", "--topics", "1", "--partitions", "4", "--rate", "50"];
     let survey = |more: &[&str]| {
         let output = sim(folder().path(), &[&base, more].concat());
@@ -182,7 +182,7 @@ fn a_survey_comes_to_the_same_with_every_queue_and_any_number_of_jobs() {
         text(&output)
     };
     let expected = survey(&["--jobs", "1"]);
-    assert!(expected.contains("fingerprint of all"), "{expected}");
+    assert!(expected.contains("campaign fingerprint"), "{expected}");
     for jobs in ["2", "4294967295"] {
         assert_eq!(survey(&["--jobs", jobs]), expected, "{jobs} jobs");
     }
@@ -192,7 +192,7 @@ fn a_survey_comes_to_the_same_with_every_queue_and_any_number_of_jobs() {
 }
 
 #[test]
-fn an_operators_own_files_make_a_cluster() {
+fn a_cluster_runs_from_its_own_configuration_files() {
     let library = Path::new(env!("CARGO_MANIFEST_DIR")).join("../scenarios/library/stretch-cluster");
     let pattern = library.join("broker-*.properties").display().to_string();
     let zoo = library.join("zoo.cfg").display().to_string();
@@ -204,7 +204,7 @@ fn an_operators_own_files_make_a_cluster() {
     assert!(story.contains("4 brokers"), "{story}");
 }
 
-/// Brokers behind one balancer, as a template with placeholders, in the encoding of a German editor of old.
+/// A broker configuration template with a placeholder, encoded in Latin-1.
 const TEMPLATE: &[u8] =
     b"# Gr\xf6\xdfe\nbroker.id=${ID}\ndefault.replication.factor=3\nzookeeper.connect=zk1,zk2,zk3\n";
 
@@ -219,7 +219,7 @@ fn an_imported_cluster_is_a_scenario_like_any_other() {
     };
     let written = run(&["import", "server.properties", "--sites", "2", "-o", "My cluster.yaml"]);
     assert!(written.contains("assumed: ") && written.contains(" run 'My cluster.yaml'`"), "{written}");
-    // Kafka's own folder has many files that configure something else.
+    // Kafka's `config` directory has many files that configure other things.
     std::fs::write(folder.path().join("log4j.properties"), "log4j.rootLogger=INFO\n").expect("a file can be written");
     let whole = run(&["import", "*.properties", "--sites", "2", "-o", "whole.yaml"]);
     assert!(whole.contains("Skipped (not a broker") && whole.contains("log4j.properties"), "{whole}");
@@ -229,7 +229,7 @@ fn an_imported_cluster_is_a_scenario_like_any_other() {
     let story = run(&[&["run", "rolling-restart"][..], &own, &["--topics", "1", "--rate", "10"]].concat());
     assert!(story.contains("left out: ") && story.contains("broker3"), "{story}");
     let output = sim(folder.path(), &["run", "--sites", "2"]);
-    assert!(errors(&output).contains("--sites belongs to your own files"), "{}", errors(&output));
+    assert!(errors(&output).contains("--sites applies only to your own cluster"), "{}", errors(&output));
 }
 
 #[test]
@@ -262,7 +262,7 @@ fn a_scenario_of_the_library_can_be_printed_checked_and_run() {
 }
 
 #[test]
-fn a_failing_run_is_shrunk_to_a_record_and_a_scenario_that_fail_alike() {
+fn a_failing_run_shrinks_to_a_replay_file_and_a_scenario_with_the_same_failure() {
     let folder = folder();
     let run = sim(folder.path(), &["run", "hw-truncation", "--seed", "0", "--quiet"]);
     assert_eq!(run.status.code(), Some(1), "{}{}", text(&run), errors(&run));
@@ -273,8 +273,8 @@ fn a_failing_run_is_shrunk_to_a_record_and_a_scenario_that_fail_alike() {
         assert!(story.contains(part), "`{part}` is missing in:\n{story}");
     }
     assert!(errors(&shrunk).starts_with("shrinking  hw-truncation (seed 0): "), "{}", errors(&shrunk));
-    let law = story.lines().find_map(|line| line.strip_prefix("FAIL  ")).expect("the law is named");
-    let law = law.split(' ').next().expect("the law has a name").to_owned();
+    let law = story.lines().find_map(|line| line.strip_prefix("FAIL  ")).expect("the invariant is named");
+    let law = law.split(' ').next().expect("the invariant has a name").to_owned();
     let replay = sim(folder.path(), &["replay", "hw-truncation-0.min.flt"]);
     assert_eq!(replay.status.code(), Some(1), "{}", errors(&replay));
     let replayed = text(&replay);
@@ -283,7 +283,11 @@ fn a_failing_run_is_shrunk_to_a_record_and_a_scenario_that_fail_alike() {
     assert_eq!(again.status.code(), Some(1), "{}", errors(&again));
     assert!(text(&again).contains(&law), "{}", text(&again));
     let fingerprint = |text: &str| text.split("fingerprint ").nth(1).map(|rest| rest[..16].to_owned());
-    assert_eq!(fingerprint(&text(&again)), fingerprint(&replayed), "file and record are one run");
+    assert_eq!(
+        fingerprint(&text(&again)),
+        fingerprint(&replayed),
+        "the scenario and the replay file give the same run"
+    );
     let few = ["shrink", "--scenario", "hw-truncation", "--seed", "0", "--runs", "5", "--format", "json"];
     let cut = sim(folder.path(), &few);
     let line: serde_json::Value = serde_json::from_str(&text(&cut)).expect("a line of JSON");
@@ -291,7 +295,7 @@ fn a_failing_run_is_shrunk_to_a_record_and_a_scenario_that_fail_alike() {
 }
 
 #[test]
-fn what_cannot_be_shrunk_is_told_apart() {
+fn shrink_distinguishes_a_passing_run_from_bad_input() {
     let folder = folder();
     let clean = sim(folder.path(), &["--seed", "7", "--duration", "20s", "--record", "clean.flt"]);
     assert_eq!(clean.status.code(), Some(0), "{}", errors(&clean));
@@ -304,10 +308,10 @@ fn what_cannot_be_shrunk_is_told_apart() {
         (&["shrink", "missing.flt"], 2, "missing.flt: "),
         (&["shrink"], 2, "required"),
         (&["shrink", "--scenario", "hw-truncation"], 2, "--seed"),
-        (&["shrink", "clean.flt", "--out", "clean.flt"], 2, "would overwrite the record itself"),
+        (&["shrink", "clean.flt", "--out", "clean.flt"], 2, "would overwrite the input file"),
         (&["shrink", "clean.flt", "--out", "small.yaml"], 2, "expected the name of a replay file"),
-        (&["shrink", "clean.flt", "--budget", "soon"], 2, "--budget soon: expected a number above zero"),
-        (&["shrink", "clean.flt", "--topics", "1"], 2, "change a scenario, not a record"),
+        (&["shrink", "clean.flt", "--budget", "soon"], 2, "--budget soon: expected a positive duration"),
+        (&["shrink", "clean.flt", "--topics", "1"], 2, "apply to a scenario, not to a replay file"),
     ];
     for (args, status, expected) in table {
         let output = sim(folder.path(), args);
@@ -317,7 +321,7 @@ fn what_cannot_be_shrunk_is_told_apart() {
 }
 
 #[test]
-fn stories_are_told_where_there_are_brokers_and_refused_where_there_are_none() {
+fn compound_faults_need_brokers() {
     let folder = folder();
     let told = |name: &str, kinds: &str| {
         let scenario = scenarios::library::find(name).expect("it is in the library").scenario();
@@ -326,19 +330,19 @@ fn stories_are_told_where_there_are_brokers_and_refused_where_there_are_none() {
         let text = scenario.to_yaml();
         let text = text.split("schedule:").next().expect("the part before");
         let text = format!("{text}\nschedule:\n  chaos: {{faults: 1, weights: {{{kinds}}}}}\n");
-        std::fs::write(folder.path().join("story.yaml"), text).expect("it can be written");
+        std::fs::write(folder.path().join("story.yaml"), text).expect("the file can be written");
         sim(folder.path(), &["run", "story.yaml", "--seed", "2", "--duration", "60s"])
     };
     let see_saw = told("stretch-cluster", "see-saw: 1");
     let begun = text(&see_saw).lines().filter(|line| line.starts_with("schedule   f")).count();
-    assert!(begun >= 2, "one story is several faults: {}{}", text(&see_saw), errors(&see_saw));
+    assert!(begun >= 2, "a compound fault consists of several faults: {}{}", text(&see_saw), errors(&see_saw));
     let refused = told("zookeeper-2-2-cut", "see-saw: 1");
     assert_eq!(refused.status.code(), Some(2), "{}", text(&refused));
     assert!(errors(&refused).contains("see-saw need brokers; set their weights to 0"), "{}", errors(&refused));
 }
 
 #[test]
-fn a_partition_that_nobody_writes_to_is_no_outage_in_the_story() {
+fn an_idle_partition_is_not_reported_as_an_outage() {
     let story = |args: &[&str]| text(&sim(folder().path(), &[&["run", "--rate", "20", "--cut"], args].concat()));
     let calm = story(&["1s", "--partitions", "100"]);
     assert!(!calm.contains("cannot write to") && !calm.contains("had not resumed"), "{calm}");
@@ -350,14 +354,14 @@ fn a_partition_that_nobody_writes_to_is_no_outage_in_the_story() {
     assert!(cut.contains("of writes were acknowledged within 1 s during the faults"), "{cut}");
 }
 
-/// As in the file that Kafka ships, `tickTime` is left out: a cut ends sessions.
+/// Without `tickTime`, as in the file that Kafka ships, a network partition expires sessions.
 #[test]
-fn every_command_that_takes_a_cluster_names_the_setting_to_mend() {
+fn every_command_that_takes_a_cluster_names_the_setting_to_fix() {
     let folder = folder();
     let (zoo_path, zoo) = scenarios::library::STRETCH_CLUSTER_ZOO_CFG;
     let without_tick_time: String =
         zoo.lines().filter(|line| !line.starts_with("tickTime")).fold(String::new(), |text, line| text + line + "\n");
-    std::fs::create_dir(folder.path().join("stretch-cluster")).expect("a folder can be made");
+    std::fs::create_dir(folder.path().join("stretch-cluster")).expect("a directory can be created");
     for (path, text) in scenarios::library::STRETCH_CLUSTER_BROKERS.iter().chain([&(zoo_path, &*without_tick_time)]) {
         std::fs::write(folder.path().join(path), text).expect("a file can be written");
     }
@@ -382,10 +386,10 @@ fn every_command_that_takes_a_cluster_names_the_setting_to_mend() {
     }
 }
 
-/// A row of the table is a scenario that nobody has in a file; the command makes it anew.
+/// A row's scenario is generated and has no file, so the suggested command must regenerate it.
 #[cfg(unix)]
 #[test]
-fn a_broken_cell_of_outcomes_comes_with_a_command_that_shows_it() {
+fn a_failing_cell_of_outcomes_comes_with_a_command_that_reproduces_it() {
     let folder = folder();
     let mut outcomes = Command::new(env!("CARGO_BIN_EXE_sim"));
     // Outside of the checkout there is no `cargo run`.
@@ -394,22 +398,23 @@ fn a_broken_cell_of_outcomes_comes_with_a_command_that_shows_it() {
     let table = text(&outcomes.output().expect("the binary runs"));
     assert!(table.contains("Z-LEADERSHIP in 1 run, first seed 0"), "{table}");
     let (_, command) = table.split_once("  - to see it: `").expect("there is a command");
-    let command = command.split('`').next().expect("it ends");
-    let shown = Command::new("sh").current_dir(folder.path()).args(["-c", command]).output().expect("Unix has it");
+    let command = command.split('`').next().expect("the command is quoted");
+    let shown =
+        Command::new("sh").current_dir(folder.path()).args(["-c", command]).output().expect("the Unix tool runs");
     assert_eq!(shown.status.code(), Some(1), "{command}: {}", errors(&shown));
     assert!(text(&shown).contains("Z-LEADERSHIP violated"), "{command}: {}", text(&shown));
 }
 
 #[test]
-fn measurements_that_are_none_are_refused_by_line() {
+fn invalid_measurements_are_refused_with_their_line() {
     let folder = folder();
     let run = include_str!("../data/zookeeper-3.8.0.jsonl").lines().next().expect("there are measured runs");
     for (content, expected) in [
         (format!("\u{feff}{run}\nno JSON\n"), "m.jsonl:2:2: expected"),
         ("[\n{}\n]".to_owned(), "m.jsonl:1:"),
-        ("\n[1]".to_owned(), "m.jsonl:2:1: invalid type: sequence, expected a map; expected a measured run"),
-        ("\n{}\n".to_owned(), "there is no complete measured run in it"),
-        (String::new(), "there is no complete measured run in it"),
+        ("\n[1]".to_owned(), "m.jsonl:2:1: invalid type: sequence, expected a map; expected one JSON object"),
+        ("\n{}\n".to_owned(), "contains no complete measured run"),
+        (String::new(), "contains no complete measured run"),
     ] {
         std::fs::write(folder.path().join("m.jsonl"), &content).expect("the file can be written");
         let output = sim(folder.path(), &["fidelity", "--data", "m.jsonl", "--seeds", "1"]);
@@ -436,7 +441,7 @@ fn a_known_gap_to_measured_runs_is_kept_from_growing() {
 }
 
 #[test]
-fn a_compose_file_brings_its_env_file_and_manifests_are_read_together() {
+fn a_compose_file_includes_its_env_file_and_manifests_are_read_together() {
     let folder = folder();
     let workload = |name: &str, image: &str, more: &str| {
         format!(
@@ -459,7 +464,7 @@ fn a_compose_file_brings_its_env_file_and_manifests_are_read_together() {
     }
     for (files, part) in [(&["compose.yml"][..], "num.partitions: 6"), (&["kafka.yaml", "zk.yaml"], "3: {host: zk-2}")]
     {
-        // From another folder: what a file names lies beside it.
+        // Run from another directory: paths in a file are relative to that file.
         let paths = files.iter().map(|name| folder.path().join(name).display().to_string());
         let args: Vec<String> = std::iter::once("import".to_owned()).chain(paths).collect();
         let output = sim(Path::new("/"), &args.iter().map(String::as_str).collect::<Vec<_>>());
@@ -469,7 +474,7 @@ fn a_compose_file_brings_its_env_file_and_manifests_are_read_together() {
 }
 
 #[test]
-fn an_experiment_runs_as_it_stands_and_leaves_its_journal_and_a_result() {
+fn an_experiment_runs_unmodified_and_writes_a_journal_and_a_result() {
     let folder = folder();
     let experiment = r#"{"title": "one less", "description": "a broker stops",
  "steady-state-hypothesis": {"title": "all in sync", "probes": [{"type": "probe", "name": "in sync", "tolerance": 0,
@@ -488,7 +493,7 @@ fn an_experiment_runs_as_it_stands_and_leaves_its_journal_and_a_result() {
     let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).expect("it is there");
     let journal: serde_json::Value = serde_json::from_str(&read("journal.json")).expect("it is JSON");
     let met = |moment: &str| &journal["steady_states"][moment]["steady_state_met"];
-    // Nothing here answers for the shop.
+    // The shop's HTTP probe is not simulated.
     assert_eq!((met("before"), met("after")), (&serde_json::Value::Null, &false.into()), "{journal:#}");
     let probes = &journal["steady_states"]["before"]["probes"];
     assert_eq!(probes[0]["tolerance_met"], true, "{journal:#}");
@@ -501,14 +506,14 @@ fn an_experiment_runs_as_it_stands_and_leaves_its_journal_and_a_result() {
     }
     let other = sim(folder.path(), &["run", "three-zookeepers-2-1", "--journal", "journal.json"]);
     assert_eq!(other.status.code(), Some(2));
-    assert!(errors(&other).contains("only an experiment of the Chaos Toolkit has a journal"), "{}", errors(&other));
+    assert!(errors(&other).contains("needs a Chaos Toolkit experiment"), "{}", errors(&other));
 }
 
 #[test]
 fn two_releases_of_one_cluster_are_compared_without_a_file() {
     let folder = folder();
     let file = "name: mine\nbase: kraft-stretch-cluster\ncluster: {kafka: {version: 3.9}}\n";
-    std::fs::write(folder.path().join("mine.yaml"), file).expect("it can be written");
+    std::fs::write(folder.path().join("mine.yaml"), file).expect("the file can be written");
     let compare = |second: &str, flags: &[&str]| {
         let common = ["--cut", "20s", "--duration", "40s", "--seeds", "0..1", "--topics", "1", "--rate", "20"];
         let args = [&["compare", "mine.yaml", second], &common[..], flags].concat();

@@ -32,7 +32,7 @@ struct Directory(tempfile::TempDir);
 
 impl Directory {
     fn new() -> Self {
-        let directory = Self(tempfile::tempdir().expect("a temporary directory can be made"));
+        let directory = Self(tempfile::tempdir().expect("a temporary directory can be created"));
         std::fs::create_dir(directory.path("bin")).expect("it is writable");
         directory
     }

@@ -1,4 +1,4 @@
-//! Campaigns as a user runs them: what is finished stays finished, and depends on nothing but the seed.
+//! End-to-end tests of campaigns: finished cases are kept, and each depends only on its seed.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -22,7 +22,7 @@ use sim::guard::PANIC;
 use sim::kernel::Observer;
 use sim::run::{Finished, Run, Simulator};
 
-/// A campaign of a second or two: short fault phases, little traffic.
+/// Flags for a campaign of a second or two: short fault phases and little traffic.
 const SMALL: &[&str] = &["--duration", "10s", "--partitions", "2", "--rate", "20"];
 
 fn fuzz(folder: &Path, args: &[&str]) -> Output {
@@ -37,16 +37,16 @@ fn text(output: &Output) -> String {
 }
 
 fn folder() -> tempfile::TempDir {
-    tempfile::tempdir().expect("a temporary folder can be made")
+    tempfile::tempdir().expect("a temporary directory can be created")
 }
 
-/// The results of a campaign, in the order of their seeds.
+/// Returns the result lines of a campaign, by seed.
 fn results(out: &Path) -> BTreeMap<u64, String> {
     let text = fs::read_to_string(out.join("results.jsonl")).expect("a campaign keeps its results");
     let seed = |line: &str| serde_json::from_str::<CaseResult>(line).expect("each line is a result").seed;
     let lines: Vec<String> = text.lines().map(str::to_owned).collect();
     let results: BTreeMap<u64, String> = lines.iter().map(|line| (seed(line), line.clone())).collect();
-    assert_eq!(results.len(), lines.len(), "a case was kept twice");
+    assert_eq!(results.len(), lines.len(), "a case was stored twice");
     results
 }
 
@@ -77,20 +77,21 @@ fn results_depend_on_the_seed_alone() {
 }
 
 #[test]
-fn a_campaign_that_was_killed_goes_on_and_comes_to_the_same() {
+fn a_killed_campaign_resumes_and_has_the_same_results() {
     let folder = folder();
     let args = ["--seeds", "0..20", "--defect", "no-min-isr", "--profile", "disk", "--out", "out"];
     let first = text(&fuzz(folder.path(), &args));
     let out = folder.path().join("out");
     let whole = results(&out);
-    // As a kill in the middle of a write leaves it.
+    // Truncate the file as a kill in the middle of a write would.
     let text_then = fs::read_to_string(out.join("results.jsonl")).unwrap();
     let lines: Vec<&str> = text_then.lines().collect();
     let torn = format!("{}\n{}", lines[..7].join("\n"), &lines[7][..lines[7].len() / 2]);
     fs::write(out.join("results.jsonl"), torn).unwrap();
     let again = text(&fuzz(folder.path(), &args));
     assert_eq!(results(&out), whole);
-    let last = |text: &str| text.lines().find(|line| line.starts_with("fingerprint of all")).map(str::to_owned);
+    let last = |text: &str| text.lines().find(|line| line.starts_with("campaign fingerprint")).map(str::to_owned);
+    assert!(last(&first).is_some(), "{first}");
     assert_eq!(last(&again), last(&first));
     assert!(again.contains("13 run now"), "{again}");
     for name in whole.values().filter_map(|line| serde_json::from_str::<CaseResult>(line).unwrap().failure) {
@@ -102,11 +103,11 @@ fn a_campaign_that_was_killed_goes_on_and_comes_to_the_same() {
     let other =
         fuzz(folder.path(), &["--seeds", "0..21", "--defect", "no-min-isr", "--profile", "wan", "--out", "out"]);
     assert_eq!(other.status.code(), Some(2));
-    assert!(text(&other).contains("profile: disk there, wan now; seeds: 0..20 there, 0..21 now"), "{}", text(&other));
+    assert!(text(&other).contains("profile: was disk, now wan; seeds: was 0..20, now 0..21"), "{}", text(&other));
     fs::write(out.join("results.jsonl"), "{\"seed\":1}\n").unwrap();
     let damaged = fuzz(folder.path(), &args);
     assert_eq!(damaged.status.code(), Some(2));
-    assert!(text(&damaged).contains("results.jsonl:1: no result of a case"), "{}", text(&damaged));
+    assert!(text(&damaged).contains("results.jsonl:1: invalid case result"), "{}", text(&damaged));
 }
 
 #[test]
@@ -154,7 +155,7 @@ fn a_case_can_be_printed_and_run_alone() {
     let mut run = Command::new(env!("CARGO_BIN_EXE_sim"));
     let args = ["run", "case.yaml", "--seed", "11", "--start-up-seed", "1"];
     let run = run.current_dir(folder.path()).args(args).output().unwrap();
-    // The start-up that a campaign shares among seeds is the one that a run has.
+    // The warm-up that a campaign shares among seeds is identical to that of a single run.
     assert!(text(&run).contains(&format!("fingerprint {:016x}", result.fingerprint)), "{}", text(&run));
 }
 
@@ -172,7 +173,7 @@ fn guided_search_depends_neither_on_jobs_nor_on_kills() {
     assert_eq!(results(&at("two")), whole);
     let corpus = |name: &str| fs::read_to_string(at(name).join("corpus.json")).unwrap();
     assert_eq!(corpus("one"), corpus("two"));
-    // Killed in the second generation: what the first one taught is known, and the second one is planned as it was.
+    // Killed in the second generation: the corpus is rebuilt from the first, so the second gets the same cases.
     let lines: Vec<String> =
         fs::read_to_string(at("one").join("results.jsonl")).unwrap().lines().map(str::to_owned).collect();
     run("1", "killed");
@@ -181,7 +182,7 @@ fn guided_search_depends_neither_on_jobs_nor_on_kills() {
     run("2", "killed");
     assert_eq!(results(&at("killed")), whole);
     assert_eq!(corpus("one"), corpus("killed"));
-    // Cases that were drawn are those of a random search.
+    // Newly generated cases are the same as in a random search.
     fuzz(folder.path(), &["--seeds", "0..1", "--out", "random"]);
     assert_eq!(results(&at("random"))[&0], whole[&0]);
     let kept = fs::read_dir(at("one").join("corpus")).unwrap().count();
@@ -198,7 +199,7 @@ fn bad_options_are_named_with_what_would_be_valid() {
     let table: &[(&[&str], &str)] = &[
         (&["--profile", "disc"], "did you mean `disk`?"),
         (&["--shard", "3/2"], "expected I/N with 1 <= I <= N"),
-        (&["--for", "soon"], "--for soon: expected a number with a unit"),
+        (&["--for", "soon"], "--for soon: expected a positive duration"),
         (&["--defect", "no-min-isrr"], "did you mean `no-min-isr`?"),
         (&["--seeds", "3..3"], "expected A..B with A < B"),
         (&["--scenario", "strech-cluster"], "stretch-cluster"),
@@ -215,7 +216,7 @@ fn bad_options_are_named_with_what_would_be_valid() {
     }
 }
 
-/// Runs as [`Forks`] does, but seed 3 panics in its 40th second.
+/// A runner that behaves like [`Forks`], except that seed 3 panics in its 40th second.
 struct Planted;
 
 impl Planted {
@@ -298,13 +299,13 @@ fn collect(runner: &impl Runner) -> BTreeMap<u64, (CaseResult, Option<Box<Record
 }
 
 #[test]
-fn a_panic_is_a_finding_whose_record_verifies_and_the_rest_goes_on() {
+fn a_panic_is_a_replayable_failure_and_the_campaign_continues() {
     let planted = collect(&Planted);
     let sound = collect(&Forks);
     assert_eq!(planted.len(), 8);
     for (seed, (result, record)) in &planted {
         if *seed != 3 {
-            // A case that is run from the start is the one that is forked from its world.
+            // A case that runs from the start equals the one forked from the shared warm-up.
             assert_eq!(result, &sound[seed].0);
             continue;
         }
@@ -315,10 +316,10 @@ fn a_panic_is_a_finding_whose_record_verifies_and_the_rest_goes_on() {
         assert_eq!(record.checkpoints.len(), 40);
         let Ok(verdict) = player::replay(record, &Guarded(Planted));
         assert!(matches!(verdict, Verdict::Same { checkpoints: 40, .. }), "{verdict:?}");
-        // A build without the panic parts from the record there.
+        // A build without the panic diverges from the recording at that point.
         let Ok(verdict) = player::replay(record, &Guarded(Simulator));
         assert!(matches!(verdict, Verdict::Diverged(_)), "{verdict:?}");
-        // It is shrunk as any other failure is. The planted one needs no fault.
+        // A panic shrinks like any other failure. This one needs no fault.
         let broken = record.outcome.violation.as_ref().expect("a panic is a violation");
         let target = Target { law: PANIC.to_owned(), signature: Some(broken.signature()), seeds: record.seeds };
         let budget = Budget { runs: Some(200), over: &|| false, jobs: 2 };
@@ -330,7 +331,7 @@ fn a_panic_is_a_finding_whose_record_verifies_and_the_rest_goes_on() {
 }
 
 #[test]
-fn a_hunt_counts_what_its_switch_broke_and_nothing_else() {
+fn a_hunt_counts_only_the_failures_that_its_bug_causes() {
     let folder = folder();
     let hunt = |args: &[&str]| {
         let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
@@ -340,20 +341,20 @@ fn a_hunt_counts_what_its_switch_broke_and_nothing_else() {
     };
     let found = hunt(&["no-min-isr"]);
     assert_eq!(found.status.code(), Some(0), "{}", text(&found));
-    // The same failures, beside another switch that has nothing to do with them.
+    // The same failures, while hunting an unrelated bug.
     let scenario = library::find("stretch-cluster").expect("it is the default").scenario();
     let mut scenario = scenario.unwrap_or_else(|errors| panic!("{errors:?}"));
     scenario.cluster.kafka.defects = scenario.cluster.kafka.defects.with(models::defect::Defect::NoMinIsr);
-    fs::write(folder.path().join("both.yaml"), scenario.to_yaml()).expect("it can be written");
+    fs::write(folder.path().join("both.yaml"), scenario.to_yaml()).expect("the file can be written");
     let other = hunt(&["late-update-metadata", "--scenario", "both.yaml", "--partitions", "10", "--topics", "1"]);
     assert_eq!(other.status.code(), Some(1), "{}", text(&other));
-    assert!(text(&other).contains("more failed without it too"), "{}", text(&other));
-    // It implies `hw-truncation`, which breaks laws of its own in half of the same schedules: they are passed over, but not laws that
-    // it breaks only by the way.
+    assert!(text(&other).contains("more also failed without the bug"), "{}", text(&other));
+    // This bug implies `hw-truncation`, which violates its own invariants in half of these schedules. The hunt ignores
+    // those invariants, but not the ones that `hw-truncation` violates only incidentally.
     let implied = hunt(&["reset-to-start-on-out-of-range"]);
     assert_eq!(implied.status.code(), Some(1), "{}", text(&implied));
     assert!(text(&implied).contains("0 of 16"), "{}", text(&implied));
-    let by_the_way = text(&implied).split_once(" more failed without it too").map_or(0, |(before, _)| {
+    let by_the_way = text(&implied).split_once(" more also failed without the bug").map_or(0, |(before, _)| {
         before.rsplit('(').next().and_then(|number| number.parse::<u32>().ok()).expect("a number")
     });
     assert!(by_the_way <= 2, "{}", text(&implied));

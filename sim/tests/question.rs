@@ -1,4 +1,4 @@
-//! What a command is asked about a cluster, beyond what its scenario says.
+//! Flags that ask a question about a cluster beyond what its scenario specifies.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
@@ -12,17 +12,17 @@ fn text(output: &Output) -> String {
 }
 
 fn folder() -> tempfile::TempDir {
-    tempfile::tempdir().expect("a temporary folder can be made")
+    tempfile::tempdir().expect("a temporary directory can be created")
 }
 
-/// The operator's files that the project brings along.
+/// Returns the path of one of the example configuration files.
 fn sample(name: &str) -> String {
     let library = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../scenarios/library/stretch-cluster");
     library.join(name).display().to_string()
 }
 
 #[test]
-fn a_cut_of_the_wan_is_all_that_happens_to_an_imported_cluster() {
+fn a_wan_cut_is_the_only_fault_of_an_imported_cluster() {
     let folder = folder();
     let files = ["--server-properties", &sample("broker-*.properties"), "--zoo-cfg", &sample("zoo.cfg")];
     let run = sim(folder.path(), &[&["run"], &files[..], &["--cut", "40s", "--seed", "1"]].concat());
@@ -32,7 +32,8 @@ fn a_cut_of_the_wan_is_all_that_happens_to_an_imported_cluster() {
     assert_eq!(schedule, ["schedule   f0 at +10.000 for 40.000 s: wan: cut london <-> frankfurt"]);
 }
 
-/// Writes three brokers and three ZooKeeper servers of a tutorial: one machine, no racks, and what else lies in such a folder.
+/// Writes a tutorial's setup: three brokers and three ZooKeeper servers on one machine, without racks, and some
+/// unrelated files.
 fn tutorial() -> tempfile::TempDir {
     let folder = folder();
     let write = |name: &str, text: &str| std::fs::write(folder.path().join(name), text).expect("a file can be written");
@@ -54,7 +55,7 @@ fn tutorial() -> tempfile::TempDir {
 }
 
 #[test]
-fn files_that_name_no_sites_get_two_where_a_wan_is_asked_about() {
+fn files_without_sites_get_two_when_a_wan_is_needed() {
     let folder = tutorial();
     let said = |args: &[&str]| {
         let output = sim(folder.path(), &[args, &["--rate", "5", "--topics", "1"]].concat());
@@ -67,8 +68,12 @@ fn files_that_name_no_sites_get_two_where_a_wan_is_asked_about() {
         let (status, story) = said(&[args, &["--cluster", "*"]].concat());
         assert!(status == Some(0) && story.contains(assumed) && story.contains("jaas.conf, myid"), "{args:?}: {story}");
     }
-    assert!(!said(&["run", "--duration", "20s", "--cluster", "*"]).1.contains("site-2"), "nobody asked for a WAN");
-    assert_eq!(said(&["run", "--cut", "20s", "--sites", "rack", "--cluster", "*"]).0, Some(2), "an answer stands");
+    assert!(!said(&["run", "--duration", "20s", "--cluster", "*"]).1.contains("site-2"), "no WAN is needed");
+    assert_eq!(
+        said(&["run", "--cut", "20s", "--sites", "rack", "--cluster", "*"]).0,
+        Some(2),
+        "an explicit --sites wins"
+    );
     std::fs::write(folder.path().join("one.properties"), "broker.id=1\nzookeeper.connect=localhost:2181\n").unwrap();
     let (status, story) = said(&["run", "--cut", "20s", "--cluster", "one.properties"]);
     assert!(status == Some(2) && story.contains("--brokers 3"), "{story}");
@@ -76,7 +81,7 @@ fn files_that_name_no_sites_get_two_where_a_wan_is_asked_about() {
 }
 
 #[test]
-fn each_class_of_finding_is_named_where_a_run_has_it() {
+fn each_class_of_finding_is_reported_when_it_occurs() {
     let folder = folder();
     let report = |options: &str, faults: &str| {
         let scenario = format!(
@@ -116,7 +121,7 @@ fn each_class_of_finding_is_named_where_a_run_has_it() {
 }
 
 #[test]
-fn an_experiment_in_yaml_is_not_taken_for_a_cluster() {
+fn an_experiment_in_yaml_is_not_mistaken_for_a_cluster() {
     let folder = folder();
     let object = "apiVersion: chaos-mesh.org/v1alpha1\nkind: PodChaos\nmetadata: {name: it}\n\
                   spec: {action: pod-kill, mode: all, selector: {labelSelectors: {app: kafka}}}\n";
@@ -125,7 +130,7 @@ fn an_experiment_in_yaml_is_not_taken_for_a_cluster() {
     assert!(output.status.success() && text(&output).contains("fault: kill"), "{output:?}");
 }
 
-/// Each command ends with status 2 and says this.
+/// Asserts that each command exits with status 2 and prints the given error.
 fn refuses(table: &[(&[&str], &str)]) {
     let folder = folder();
     for (args, expected) in table {
@@ -137,9 +142,9 @@ fn refuses(table: &[(&[&str], &str)]) {
 }
 
 #[test]
-fn a_cut_that_cannot_be_had_is_refused_with_what_can() {
+fn an_invalid_cut_is_refused_with_what_would_be_valid() {
     let table: &[(&[&str], &str)] = &[
-        (&["--cut", "soon"], "--cut soon: expected a number with a unit"),
+        (&["--cut", "soon"], "--cut soon: expected a positive duration"),
         (&["--cut", "0s"], "--cut 0s: expected"),
         (&["--cut", "40s", "--cut-site", "lodnon"], "did you mean `london`?"),
         (&["run", "last-replica-standing", "--cut", "40s"], "all hosts are in one site, london"),
@@ -148,14 +153,14 @@ fn a_cut_that_cannot_be_had_is_refused_with_what_can() {
 }
 
 #[test]
-fn a_run_that_keeps_going_tells_the_breach_and_leaves_the_record_of_the_run_that_ended_there() {
+fn keep_going_reports_the_violation_and_records_the_run_up_to_it() {
     let fingerprint = |story: &str| story.lines().find(|line| line.contains("fingerprint ")).map(str::to_owned);
     let (plain, on) = (folder(), folder());
     let short = sim(plain.path(), &["run", "no-min-isr"]);
     let long = sim(on.path(), &["run", "no-min-isr", "--keep-going"]);
     assert_eq!((short.status.code(), long.status.code()), (Some(1), Some(1)));
     assert!(text(&long).contains("FAIL  R-ACK-RULE violated"), "{}", text(&long));
-    assert_ne!(fingerprint(&text(&short)), fingerprint(&text(&long)), "it went on");
+    assert_ne!(fingerprint(&text(&short)), fingerprint(&text(&long)), "the run continued");
     let record = |folder: &tempfile::TempDir| {
         let file = std::fs::read_dir(folder.path()).unwrap().next().expect("a failure leaves a file").unwrap();
         std::fs::read(file.path()).unwrap()
@@ -164,9 +169,9 @@ fn a_run_that_keeps_going_tells_the_breach_and_leaves_the_record_of_the_run_that
 }
 
 #[test]
-fn nothing_is_green_that_did_not_run() {
+fn an_empty_set_of_seeds_is_refused() {
     let table: &[(&[&str], &str)] = &[
-        (&["fuzz", "--shard", "4/4", "--seeds", "0..8"], "--shard 4/4: none of the seeds 0..8 is in this part"),
+        (&["fuzz", "--shard", "4/4", "--seeds", "0..8"], "--shard 4/4: this shard contains none of the seeds 0..8"),
         (&["outcomes", "--seeds", "0", "--cut", "30s"], "a count of 1 or more"),
         (&["defects", "verify", "--seeds", "0"], "a count of 1 or more"),
         (&["survey", "--seeds", "0"], "expected A..B with A < B"),
@@ -175,13 +180,13 @@ fn nothing_is_green_that_did_not_run() {
 }
 
 #[test]
-fn flags_that_do_not_fit_a_scenario_are_refused_without_a_file_that_nobody_has() {
+fn an_error_about_a_flag_names_the_flag_and_not_a_generated_file() {
     let folder = folder();
     let run = sim(folder.path(), &["run", "no-min-isr", "--duration", "1"]);
     let errors = String::from_utf8_lossy(&run.stderr);
     assert_eq!(run.status.code(), Some(2), "{errors}");
     assert!(errors.starts_with("--duration 1: too short for the faults of `no-min-isr`"), "{errors}");
-    // A campaign draws its own faults.
+    // A campaign generates its own faults.
     let show = sim(
         folder.path(),
         &["fuzz", "--scenario", "no-min-isr", "--keep-configuration", "--duration", "1s", "--seeds", "0..2", "--show"],
@@ -190,7 +195,7 @@ fn flags_that_do_not_fit_a_scenario_are_refused_without_a_file_that_nobody_has()
 }
 
 #[test]
-fn all_files_are_checked_whatever_is_wrong_with_the_first() {
+fn all_files_are_checked_even_if_the_first_is_invalid() {
     let folder = folder();
     let good = text(&sim(folder.path(), &["scenarios", "show", "no-min-isr"]));
     std::fs::write(folder.path().join("good.yaml"), good).unwrap();
@@ -202,7 +207,7 @@ fn all_files_are_checked_whatever_is_wrong_with_the_first() {
 }
 
 #[test]
-fn a_survey_leaves_what_ci_reads_and_goes_on_where_it_was() {
+fn a_survey_writes_ci_reports_and_resumes() {
     let folder = folder();
     let args =
         ["survey", "no-min-isr", "--verbose", "--seeds", "2", "--out", "kept", "--junit", "s.xml", "--json", "s.json"];
@@ -216,7 +221,7 @@ fn a_survey_leaves_what_ci_reads_and_goes_on_where_it_was() {
     assert!(read("s.xml").contains("<testsuite name=\"sim survey no-min-isr\" tests=\"2\""), "{}", read("s.xml"));
     let summary: serde_json::Value = serde_json::from_str(&read("s.json")).unwrap();
     assert_eq!((&summary["type"], &summary["failures"]), (&"survey".into(), &2.into()));
-    // A seed of a survey is the run that `sim run` makes of it.
+    // A survey's seed gives the same run as `sim run` with that seed.
     let run = sim(folder.path(), &["run", "no-min-isr", "--record", "run.flt"]);
     assert_eq!(run.status.code(), Some(1));
     let bytes = |name: &str| std::fs::read(folder.path().join(name)).unwrap();

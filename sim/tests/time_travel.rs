@@ -13,7 +13,7 @@ fn told(folder: &Path, args: &[&str], input: &str) -> Output {
     let command = command.current_dir(folder).args(args).stdin(Stdio::piped()).stdout(Stdio::piped());
     let mut child = command.spawn().expect("the binary runs");
     child.stdin.take().expect("it is piped").write_all(input.as_bytes()).expect("it reads its commands");
-    child.wait_with_output().expect("it ends")
+    child.wait_with_output().expect("the process exits")
 }
 
 fn text(output: &Output) -> String {
@@ -24,9 +24,9 @@ fn errors(output: &Output) -> String {
     String::from_utf8(output.stderr.clone()).expect("errors are UTF-8")
 }
 
-/// A folder with a recorded run of a small stretch cluster, in which the WAN is cut from +5 s on for 12 s.
+/// Returns a directory with a recorded run of a small stretch cluster whose WAN is cut at +5 s for 12 s.
 fn recorded() -> tempfile::TempDir {
-    let folder = tempfile::tempdir().expect("a temporary folder can be made");
+    let folder = tempfile::tempdir().expect("a temporary directory can be created");
     let library = text(&sim(folder.path(), &["scenarios", "show", "acks-1-loss"]));
     let (head, _) = library.split_once("schedule:").expect("the scenario has a schedule");
     let cut = "schedule:\n  faults:\n    - {at: 5s, for: 12s, fault: cut, between: [london, frankfurt]}\n";
@@ -44,9 +44,9 @@ fn a_jump_shows_the_state_and_what_comes_next() {
     let shown = text(&output);
     assert_eq!(output.status.code(), Some(0), "{shown}{}", errors(&output));
     let (later, shown) = shown.split_once("At +8.000s").expect("moments are shown in their order");
-    assert!(later.contains("half open: the other end is gone"), "{later}");
+    assert!(later.contains("half-open: the peer is gone"), "{later}");
     let shown = format!("At +8.000s{shown}");
-    let (cut, before) = shown.split_once("At -1.000s (start-up)").expect("both moments are shown");
+    let (cut, before) = shown.split_once("At -1.000s (warm-up)").expect("both moments are shown");
     for part in [
         "At +8.000s (fault phase), step ",
         "fault        f0 since +5.000s: cut london <-> frankfurt",
@@ -55,7 +55,7 @@ fn a_jump_shows_the_state_and_what_comes_next() {
         "session      broker1",
         "partition    topic-0-2: broker",
         "timeout doubled 3 times to 1.856 s, round trip 30",
-        ", window of 1 packet, sent again in ",
+        ", window of 1 packet, retransmission in ",
         "\nnext\n",
     ] {
         assert!(cut.contains(part), "`{part}` is missing in:\n{cut}");
@@ -65,7 +65,7 @@ fn a_jump_shows_the_state_and_what_comes_next() {
 }
 
 #[test]
-fn the_story_is_told_up_to_a_moment() {
+fn until_prints_the_timeline_up_to_a_moment() {
     let folder = recorded();
     let output = sim(folder.path(), &["replay", "cut.flt", "--until", "6s"]);
     let shown = text(&output);
@@ -87,10 +87,10 @@ fn a_run_can_be_stepped_both_ways() {
     assert_eq!(output.status.code(), Some(0), "{shown}{}", errors(&output));
     let places: Vec<_> = shown.lines().filter(|line| line.starts_with("At ")).collect();
     let step = |place: &str| {
-        let (_, step) = place.split_once("step ").expect("a place tells its step");
+        let (_, step) = place.split_once("step ").expect("a position includes its step");
         step.split(' ').next().and_then(|word| word.parse::<u64>().ok()).expect("a step is a number")
     };
-    // Start; n; n, n; b; b, b: the last but one input of the way forward comes again first, the last of all is before it.
+    // Positions: start; n; n, n; b; b, b. Stepping back visits the inputs in reverse, starting with the last but one.
     assert!(places[0].starts_with("At +0.000s"), "{shown}");
     assert_eq!(places[4], places[2], "back over the third input\n{shown}");
     assert_eq!(places[5], places[1], "back over the second\n{shown}");
@@ -98,9 +98,9 @@ fn a_run_can_be_stepped_both_ways() {
     let rest: Vec<_> = places[7..].iter().map(|place| place.split(" (").next().unwrap_or(place)).collect();
     assert_eq!(rest[..4], ["At +1.000s", "At +2.500s", "At +2.000s", "At +5.000s"], "{shown}");
     assert_eq!(places[10], places[12], "on to an observation and back\n{shown}");
-    assert!(rest[6].starts_with("At -2"), "servers took their roles in the start-up\n{shown}");
+    assert!(rest[6].starts_with("At -2"), "servers took their roles during the warm-up\n{shown}");
     assert!(shown.contains("xyzzy: no such command"), "{shown}");
-    assert!(shown.contains("+soon: expected a length of time, such as +100ms or +5s"), "{shown}");
+    assert!(shown.contains("+soon: expected a duration, such as +100ms or +5s"), "{shown}");
     assert!(shown.contains("fault        f0 since +5.000s"), "{shown}");
 }
 
@@ -108,8 +108,8 @@ fn a_run_can_be_stepped_both_ways() {
 fn bad_moments_are_refused() {
     let folder = recorded();
     let table: &[(&[&str], &str)] = &[
-        (&["--at", "soon"], "--at soon: expected a time after the end of the start-up, such as 95.5s, 2m or -3s"),
-        (&["--at", "2h"], "the run is over at +"),
+        (&["--at", "soon"], "--at soon: expected a time relative to the end of the warm-up, such as 95.5s, 2m or -3s"),
+        (&["--at", "2h"], "the run ends at +"),
         (&["--until", "x"], "--until x: expected a time"),
         (&["--at", "1s", "--step"], "cannot be used with"),
         (&["--step", "--format", "json"], "--at, --until and --step print text only"),
@@ -122,7 +122,7 @@ fn bad_moments_are_refused() {
 }
 
 #[test]
-fn another_run_than_the_recorded_one_is_told_apart_from_one_that_does_not_repeat_itself() {
+fn a_diverging_replay_is_distinguished_from_nondeterminism() {
     let folder = recorded();
     let path = folder.path().join("cut.flt");
     let mut record = replay::file::read(&path).expect("it was just written");
@@ -132,15 +132,15 @@ fn another_run_than_the_recorded_one_is_told_apart_from_one_that_does_not_repeat
     assert_eq!(output.status.code(), Some(3));
     let shown = text(&output);
     assert!(shown.contains("DIVERGED after 20.000 s"), "{shown}");
-    assert!(shown.contains("two runs of it agree with each other up to there, event by event"), "{shown}");
+    assert!(shown.contains("two runs of it are identical up to that point"), "{shown}");
     let output = sim(folder.path(), &["replay", "cut.flt", "--at", "1s"]);
     assert_eq!(output.status.code(), Some(3));
-    assert!(text(&output).contains("This is not the recorded run: it differs before -9.000s"), "{}", text(&output));
+    assert!(text(&output).contains("This is not the recorded run: it diverges before -9.000s"), "{}", text(&output));
 }
 
 #[test]
-fn the_doctor_finds_nothing_wrong_with_a_sound_build() {
-    let folder = tempfile::tempdir().expect("a temporary folder can be made");
+fn the_determinism_check_passes_on_this_build() {
+    let folder = tempfile::tempdir().expect("a temporary directory can be created");
     let args = ["run", "--seed", "5", "--duration", "20s", "--topics", "1", "--partitions", "4", "--rate", "20"];
     let run = text(&sim(folder.path(), &args));
     let output = sim(folder.path(), &[&args[..], &["--check-determinism"]].concat());
@@ -152,10 +152,10 @@ fn the_doctor_finds_nothing_wrong_with_a_sound_build() {
     assert!(shown.contains(&expected), "{shown}\n{run}");
 }
 
-/// The start-up may have a seed of its own; what is to be pasted says so and gives the same run.
+/// The warm-up may have its own seed, which is reported and reproduces the run.
 #[test]
-fn both_seeds_can_be_given_and_are_told() {
-    let folder = tempfile::tempdir().expect("a temporary folder can be made");
+fn both_seeds_can_be_given_and_are_reported() {
+    let folder = tempfile::tempdir().expect("a temporary directory can be created");
     let args = ["run", "--duration", "20s", "--topics", "1", "--partitions", "2", "--rate", "10", "--seed", "5"];
     let fingerprint = |more: &[&str]| {
         let shown = text(&sim(folder.path(), &[&args[..], more].concat()));
@@ -169,10 +169,10 @@ fn both_seeds_can_be_given_and_are_told() {
     assert!(replay.contains("the same run"), "{replay}");
 }
 
-/// A violation that hangs on milliseconds: unlikely before the power goes, certain long after.
+/// The violation depends on milliseconds: it is unlikely before the power loss and certain well after it.
 #[test]
 fn odds_name_the_moment_at_which_a_loss_became_likely() {
-    let folder = tempfile::tempdir().expect("a temporary folder can be made");
+    let folder = tempfile::tempdir().expect("a temporary directory can be created");
     let scenario = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/last-moment.yaml").display().to_string();
     let lossy = (0..30).find(|seed: &u64| {
         let args = ["run", &scenario, "--duration", "36s", "-q", "--seed", &seed.to_string()];
@@ -191,9 +191,13 @@ fn odds_name_the_moment_at_which_a_loss_became_likely() {
         lines.lines().map(|line| serde_json::from_str(line).expect("each line is JSON")).collect();
     let (odds, moments) = lines.split_last().expect("there is a last line");
     let broke = |line: &serde_json::Value| line["broke"].as_u64().expect("a count");
-    assert!(broke(&moments[0]) <= 32, "at first it is not certain: {}", moments[0]);
-    assert!(broke(&moments[moments.len() - 1]) >= 38, "just before, it is: {}", moments[moments.len() - 1]);
-    assert!(moments.len() > 4, "the jump was looked at more closely");
+    assert!(broke(&moments[0]) <= 32, "the failure is uncertain at first: {}", moments[0]);
+    assert!(
+        broke(&moments[moments.len() - 1]) >= 38,
+        "the failure is certain just before it occurs: {}",
+        moments[moments.len() - 1]
+    );
+    assert!(moments.len() > 4, "the jump was refined with more moments");
     assert_eq!(odds["law"], "expect.permitted_losses");
     assert_eq!(odds["jump"]["significant"], true, "{odds}");
     let shown = ask("0", "text");
@@ -202,12 +206,12 @@ fn odds_name_the_moment_at_which_a_loss_became_likely() {
 }
 
 #[test]
-fn odds_are_asked_only_of_a_run_that_broke_something() {
+fn odds_needs_a_failing_run() {
     let folder = recorded();
     let output = sim(folder.path(), &["odds", "cut.flt"]);
     assert_eq!(output.status.code(), Some(2));
     assert!(
-        errors(&output).contains("cut.flt: the recorded run broke no law and no expectation"),
+        errors(&output).contains("cut.flt: the recorded run violated no invariant or expectation"),
         "{}",
         errors(&output)
     );

@@ -1,10 +1,10 @@
-//! `sim bridge judge` and `sim bridge compare` on histories of Kafka 3.6.2 and ZooKeeper 3.8.4, in format 1. They are trimmed to
-//! every fifth record.
+//! `sim bridge judge` and `sim bridge compare` on histories of Kafka 3.6.2 and ZooKeeper 3.8.4, in format 1. They are
+//! trimmed to every fifth record.
 
 use serde_json::Value;
 
-/// The WAN is down for 12 s and up for 3 s, from +3 s to +63 s. zk3 in Frankfurt leads at first, and the only observer is in London.
-/// Nothing is written to ZooKeeper after zk2 is elected. The recovery phase is trimmed to 13 s.
+/// The WAN is down for 12 s and up for 3 s, from +3 s to +63 s. zk3 in Frankfurt leads at first, and the only observer is
+/// in London. Nothing is written to ZooKeeper after zk2 is elected. The recovery phase is trimmed to 13 s.
 const FLAPPING: &str = include_str!("data/flapping-wan.jsonl");
 /// Brokers 2 and 3 are partitioned from each other for 70 s. Broker 1 is the controller.
 const APART: &str = include_str!("data/two-brokers-apart.jsonl");
@@ -94,7 +94,7 @@ fn simulated_runs_can_start_with_any_controller_and_zookeeper_leader() {
     let history = swap(history, r#""zk2","saw":{"role""#, r#""zk3","saw":{"role""#);
     let (_, text) = bridge("compare", &history, &["--seeds", "0..6"]);
     line(&text, "controller broker3, ZooKeeper leader zk2");
-    assert!(!text.contains("found no start-up"), "{text}");
+    assert!(!text.contains("could not start with the real controller"), "{text}");
 }
 
 #[test]

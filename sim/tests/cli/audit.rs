@@ -51,7 +51,7 @@ fn the_stretch_cluster_has_two_causes_and_meets_the_goal_after_the_recommended_e
 }
 
 #[test]
-fn a_sound_three_zone_cluster_gets_no_recommendation() {
+fn a_healthy_three_zone_cluster_gets_no_recommendation() {
     let output = sim(folder().path(), &["audit", "three-zones", "--seeds", "0..1", "--check"]);
     let report = text(&output);
     assert!(

@@ -72,7 +72,7 @@ fn vary_takes_cluster_files_and_writes_a_page() {
 }
 
 #[test]
-fn compare_refuses_what_is_no_comparison() {
+fn compare_refuses_invalid_comparisons() {
     for (flags, expected) in [
         ("three-zones", "--vary"),
         ("three-zones --vary acks=1", "two or more different values"),

@@ -5,7 +5,7 @@ use sim::cli::args::Cli;
 
 use super::{errors, folder, sim, text};
 
-/// Runs a command line whose words contain no spaces. Returns the exit status, and standard output followed by standard error.
+/// Runs a command line whose words contain no spaces. Returns the exit status, and stdout followed by stderr.
 pub(super) fn typed(line: &str) -> (Option<i32>, String) {
     let output = sim(folder().path(), &line.split_whitespace().collect::<Vec<_>>());
     (output.status.code(), text(&output) + &errors(&output))

@@ -1,19 +1,19 @@
-//! Commands with their flags and words, as `--help` names them, and what is typed while stepping.
+//! Commands, flags and values as `--help` lists them, and the commands of `replay --step`.
 
 use std::io::Write;
 use std::process::Stdio;
 
 use super::{folder, folder_with, missing, run, sim};
 
-/// Flags of a run, which `sim` takes without a command as well.
+/// Flags of `sim run`, which `sim` also accepts without a command.
 const RUN: &str = "--seed --start-up-seed --format text json --quiet -q --check-determinism --record";
-/// Changes to a scenario.
+/// Flags that override a scenario.
 const CHANGES: &str = "--duration --topics --partitions --rate --known-breach";
 
 #[test]
 fn every_command_has_the_flags_it_had() {
     let table: &[(&str, &[&str])] = &[
-        ("", &["run replay odds shrink fuzz survey outcomes fidelity laws scenarios defects", RUN, CHANGES]),
+        ("", &["run replay odds shrink fuzz survey outcomes fidelity invariants scenarios defects", RUN, CHANGES]),
         ("run", &["--server-properties --zoo-cfg", RUN, CHANGES]),
         ("replay", &["--format --at --until --step"]),
         ("odds", &["--futures --moments --refine --jobs --format"]),
@@ -22,7 +22,7 @@ fn every_command_has_the_flags_it_had() {
         ("fuzz", &["--scenario --seeds --for --profile --strategy --keep-configuration --defect --jobs", CHANGES]),
         ("fuzz", &["--shard --out --junit --json --annotate --show"]),
         ("fuzz", &["wan disk clock flap everything random guided github never"]),
-        ("survey", &["--seeds --jobs --queue", CHANGES]),
+        ("survey", &["--seeds --jobs", CHANGES]),
         ("outcomes", &["--variant --cut --seeds --jobs --show"]),
         ("fidelity", &["--data --case --seeds --jobs --format --rig"]),
         ("scenarios", &["list show check"]),
@@ -39,16 +39,26 @@ fn every_command_has_the_flags_it_had() {
     }
 }
 
+/// These are no longer listed by `--help`, but scripts still use them.
+#[test]
+fn hidden_commands_and_flags_are_still_accepted() {
+    for typed in ["laws --help", "run --laws --help", "survey --laws --queue wheel --help"] {
+        let (status, help) = run(folder().path(), &typed.split(' ').collect::<Vec<_>>());
+        assert_eq!(status, Some(0), "{typed}: {help}");
+    }
+}
+
 #[test]
 fn each_command_of_step_is_understood() {
     let folder = folder_with(&["tiny.yaml"]);
     let (status, said) = run(folder.path(), &["run", "tiny.yaml", "--record", "tiny.flt", "-q"]);
     assert_eq!(status, Some(0), "{said}");
     let mut step = sim(folder.path(), &["replay", "tiny.flt", "--step"]);
-    let mut step = step.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("it runs");
+    let mut step =
+        step.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("the binary runs");
     let typed = b"n\nn 9\nb\nb 2\no\np\n+100ms\n-1s\n@3s\n/leader\n?up\ns\nstate\na\nh\nhelp\n\nquit\n";
     step.stdin.take().expect("it is piped").write_all(typed).expect("it reads");
-    let output = step.wait_with_output().expect("it ends");
+    let output = step.wait_with_output().expect("the process exits");
     let said = super::text(&output);
     assert_eq!(output.status.code(), Some(0), "{said}");
     assert!(said.contains("At +3.000s") && !said.contains("no such command"), "{said}");

@@ -1,4 +1,4 @@
-//! What programs read: types of lines and their fields. Fields may be added.
+//! JSON output: the line types and their fields. Fields may be added.
 
 use std::path::Path;
 
@@ -6,21 +6,21 @@ use serde_json::Value;
 
 use super::{folder_with, sim};
 
-/// The lines that a command prints.
+/// Runs a command and returns its JSON lines.
 fn lines(folder: &Path, typed: &str) -> Vec<Value> {
     let output = sim(folder, &typed.split(' ').collect::<Vec<_>>()).output().expect("the binary runs");
     let text = String::from_utf8(output.stdout).expect("JSON is UTF-8");
     text.lines().map(|line| serde_json::from_str(line).unwrap_or_else(|error| panic!("{error}: {line}"))).collect()
 }
 
-/// Checks that a value has all of these: fields, or paths to them such as `what/kind`.
+/// Asserts that a value has all `fields`, each a name or a path such as `what/kind`.
 fn has(value: &Value, fields: &str) {
     for field in fields.split(' ') {
         assert!(value.pointer(&format!("/{field}")).is_some(), "`{field}` is missing in {value}");
     }
 }
 
-/// The first line of a type.
+/// Returns the first line of the given type.
 fn first<'a>(lines: &'a [Value], of: &str) -> &'a Value {
     lines.iter().find(|line| line["type"] == of).unwrap_or_else(|| panic!("there is no line of type `{of}`"))
 }
@@ -46,12 +46,12 @@ fn a_run_has_its_lines_and_fields() {
     assert_eq!((&end["exit"], &end["replay"]), (&1.into(), &"lossy-1.flt".into()));
     assert!(run.iter().any(|line| line["type"] == "expectation" && line["met"] == false));
     let broken = lines(folder.path(), "run no-min-isr --format json --no-observations");
-    let law = broken.iter().find(|line| line["outcome"] == "broken").expect("a law is broken");
+    let law = broken.iter().find(|line| line["outcome"] == "broken").expect("an invariant is violated");
     has(law, "law judged permitted at what state");
 }
 
 #[test]
-fn what_is_asked_of_a_record_has_its_fields() {
+fn replay_odds_and_shrink_have_their_fields() {
     let folder = folder_with(&["lossy.yaml", "tiny.yaml"]);
     let ask = |typed: &str| lines(folder.path(), typed);
     ask("run lossy.yaml --seed 1 -q --record lossy.flt --format json");
@@ -74,10 +74,10 @@ fn a_measured_case_has_its_fields() {
     let measured = include_str!("../../data/zookeeper-3.8.0.jsonl").lines().next().expect("there are measured runs");
     std::fs::write(folder.path().join("measured.jsonl"), measured).expect("a file can be written");
     let judged = lines(folder.path(), "fidelity --data measured.jsonl --seeds 2 --format json");
-    let case = judged.iter().find(|line| line.get("case").is_some()).expect("the case is told");
+    let case = judged.iter().find(|line| line.get("case").is_some()).expect("the case is reported");
     has(case, "case real_runs simulated_runs findings/0/metric findings/0/real findings/0/simulated findings/0/agree");
     has(case, "findings/0/remark findings/0/p");
-    has(judged.last().expect("the last line is of chance"), "mean high");
+    has(judged.last().expect("the last line has the chance statistics"), "mean high");
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn a_campaign_has_its_summary_and_files() {
     let folder = folder_with(&[]);
     let wanted = "--seeds 0..2 --defect no-min-isr --duration 5s --jobs 1 --out out --json f.json --junit f.xml";
     let campaign = sim(folder.path(), &[&["fuzz"], &*wanted.split(' ').collect::<Vec<_>>()].concat()).output();
-    assert_eq!(campaign.expect("the binary runs").status.code(), Some(1), "one of the worlds breaks the law");
+    assert_eq!(campaign.expect("the binary runs").status.code(), Some(1), "one of the seeds violates the invariant");
     let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).unwrap_or_else(|e| panic!("{name}: {e}"));
     let summary: Value = serde_json::from_str(&read("f.json")).expect("it is JSON");
     has(

@@ -1,4 +1,4 @@
-//! Results go into pipes as they go into files: a pipe is written into, and stays what it is.
+//! An output file may be a named pipe, which is written to and not replaced.
 
 use std::fs::File;
 use std::os::unix::fs::FileTypeExt;
@@ -7,23 +7,23 @@ use std::process::Command;
 
 use super::{folder_with, run, sim, text};
 
-/// Runs the command, which is told to write into `pipe`, and puts what comes out of that into the file `came`.
+/// Runs a command that writes to the named pipe `pipe`, and saves the pipe's output in the file `came`.
 fn through_pipe(folder: &Path, args: &[&str], came: &str) {
     let pipe = folder.join("pipe");
-    assert!(Command::new("mkfifo").arg(&pipe).status().expect("Unix has it").success());
-    let came = File::create(folder.join(came)).expect("it can be made");
-    let mut reader = Command::new("cat").arg(&pipe).stdout(came).spawn().expect("Unix has it");
-    let output = sim(folder, args).output().expect("it runs");
+    assert!(Command::new("mkfifo").arg(&pipe).status().expect("the Unix tool runs").success());
+    let came = File::create(folder.join(came)).expect("the file can be created");
+    let mut reader = Command::new("cat").arg(&pipe).stdout(came).spawn().expect("the Unix tool runs");
+    let output = sim(folder, args).output().expect("the binary runs");
     let kind = std::fs::metadata(&pipe).expect("it is still there").file_type();
     if !output.status.success() || !kind.is_fifo() {
-        // Nobody has written, and it would wait for good.
+        // Without a writer, the reader would block forever.
         reader.kill().expect("it has not ended");
     }
-    assert!(reader.wait().expect("it ends").success(), "{args:?} left {kind:?}: {}", text(&output));
+    assert!(reader.wait().expect("the process exits").success(), "{args:?} left {kind:?}: {}", text(&output));
 }
 
 #[test]
-fn a_recorded_run_comes_whole_out_of_a_pipe() {
+fn a_replay_file_can_be_written_to_a_pipe() {
     let folder = folder_with(&["tiny.yaml"]);
     through_pipe(folder.path(), &["run", "tiny.yaml", "--record", "pipe"], "came.flt");
     let (status, said) = run(folder.path(), &["replay", "came.flt"]);
@@ -31,11 +31,11 @@ fn a_recorded_run_comes_whole_out_of_a_pipe() {
 }
 
 #[test]
-fn an_imported_cluster_comes_whole_out_of_a_pipe() {
+fn an_imported_cluster_can_be_written_to_a_pipe() {
     let folder = folder_with(&[]);
     let settings = "broker.id=1\nlisteners=PLAINTEXT://kafka1:9092\nzookeeper.connect=zk1:2181\n";
-    std::fs::write(folder.path().join("server.properties"), settings).expect("it can be written");
-    std::fs::write(folder.path().join("zoo.cfg"), "clientPort=2181\ndataDir=/data\n").expect("it can be written");
+    std::fs::write(folder.path().join("server.properties"), settings).expect("the file can be written");
+    std::fs::write(folder.path().join("zoo.cfg"), "clientPort=2181\ndataDir=/data\n").expect("the file can be written");
     through_pipe(folder.path(), &["import", "server.properties", "zoo.cfg", "-o", "pipe"], "came.yaml");
     let (status, said) = run(folder.path(), &["scenarios", "check", "came.yaml"]);
     assert_eq!(status, Some(0), "{said}");

@@ -1,11 +1,11 @@
-//! Exit statuses, and the words beside them that scripts look for.
+//! Exit statuses, and the text that scripts look for in the output.
 
 use super::{folder_with, run};
 
 #[test]
-fn a_command_ends_with_the_status_that_scripts_know() {
+fn every_command_keeps_its_exit_status() {
     let folder = folder_with(&["tiny.yaml", "lossy.yaml"]);
-    // In this order: some read what those before them wrote.
+    // The order matters: some commands read the files of earlier ones.
     let table: &[(&str, i32, &str)] = &[
         ("--version", 0, "sim "),
         ("--seed 1 --duration 1s --topics 1 --partitions 1 --rate 10", 0, "stretch-cluster (seed 1)"),
@@ -19,7 +19,7 @@ fn a_command_ends_with_the_status_that_scripts_know() {
         ("replay lossy-1.flt", 1, "permitted_losses"),
         ("replay lossy-1.flt --at 4.6s --at -3s", 0, "controller"),
         ("replay lossy-1.flt --until 5s", 0, "fault"),
-        ("odds lossy-1.flt --futures 2 --moments 2 --refine 0 --jobs 1", 0, "How likely"),
+        ("odds lossy-1.flt --futures 2 --moments 2 --refine 0 --jobs 1", 0, "Failure probability"),
         ("shrink lossy-1.flt --runs 4 --out small.flt", 0, "small.flt"),
         ("run small.yaml --seed 1 -q", 1, "permitted_losses"),
         ("shrink missing.flt", 2, "missing.flt"),
@@ -40,60 +40,63 @@ fn a_command_ends_with_the_status_that_scripts_know() {
     }
 }
 
-/// Ctrl-C and SIGTERM end a campaign with the status that shells give to them, and what was run is kept.
+/// SIGINT and SIGTERM end a campaign with the shell's conventional exit status, and its results are kept.
 #[cfg(unix)]
 #[test]
-fn a_campaign_that_a_signal_ends_has_its_status() {
+fn a_campaign_ended_by_a_signal_exits_with_128_plus_the_signal() {
     use std::process::Stdio;
 
     for (signal, status) in [("-INT", 130), ("-TERM", 143)] {
         let folder = folder_with(&[]);
         let args = ["fuzz", "--for", "10m", "--jobs", "1", "--duration", "1s", "--out", "out"];
         let mut campaign = super::sim(folder.path(), &args);
-        let mut campaign = campaign.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("it runs");
+        let mut campaign = campaign.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("the binary runs");
         let results = folder.path().join("out/results.jsonl");
         while std::fs::metadata(&results).map_or(0, |file| file.len()) == 0 {
-            assert!(campaign.try_wait().expect("it can be asked").is_none(), "it ended by itself");
+            assert!(
+                campaign.try_wait().expect("the status can be polled").is_none(),
+                "the campaign exited before the signal"
+            );
             std::thread::yield_now();
         }
         send(signal, &campaign);
-        assert_eq!(campaign.wait().expect("it ends").code(), Some(status));
+        assert_eq!(campaign.wait().expect("the process exits").code(), Some(status));
     }
 }
 
 #[cfg(unix)]
 fn send(signal: &str, running: &std::process::Child) {
     let id = running.id().to_string();
-    let sent = std::process::Command::new("kill").args([signal, &id]).status().expect("Unix has it");
+    let sent = std::process::Command::new("kill").args([signal, &id]).status().expect("the Unix tool runs");
     assert!(sent.success());
 }
 
-/// Work of hours says what it came to when it is ended early.
+/// Long-running commands print their partial results when interrupted.
 #[cfg(unix)]
 #[test]
-fn interrupted_work_tells_what_is_done() {
+fn an_interrupted_command_prints_its_partial_results() {
     use std::io::{BufRead, BufReader, Read};
     use std::process::Stdio;
 
     let folder = folder_with(&["lossy.yaml"]);
     run(folder.path(), &["run", "lossy.yaml", "--seed", "1", "-q"]);
     for (typed, part) in [
-        ("odds lossy-1.flt --futures 100000", "How likely"),
+        ("odds lossy-1.flt --futures 100000", "Failure probability"),
         ("fidelity --seeds 10000", "findings"),
-        ("defects verify --seeds 100000", "off: broken"),
+        ("defects verify --seeds 100000", "off: violated"),
         ("defects hunt no-min-isr --at-least 10000", "no-min-isr"),
     ] {
         let mut work = super::sim(folder.path(), &typed.split(' ').collect::<Vec<_>>());
-        let mut work = work.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("it runs");
+        let mut work = work.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("the binary runs");
         let mut said = String::new();
         let mut out = BufReader::new(work.stdout.take().expect("it is piped"));
-        // With its first line it has begun.
+        // The first line shows that the work has started.
         while said.trim().is_empty() {
-            assert!(out.read_line(&mut said).expect("it is UTF-8") > 0, "{typed}: it ended by itself");
+            assert!(out.read_line(&mut said).expect("it is UTF-8") > 0, "{typed}: exited before the signal");
         }
         send("-INT", &work);
         out.read_to_string(&mut said).expect("it is UTF-8");
-        let ended = work.wait_with_output().expect("it ends");
+        let ended = work.wait_with_output().expect("the process exits");
         let errors = String::from_utf8_lossy(&ended.stderr);
         assert_eq!(ended.status.code(), Some(130), "{typed}: {errors}");
         assert!(errors.contains("interrupted after "), "{typed}: {errors}");

@@ -1,12 +1,12 @@
-//! Files that version 0.1.0 wrote open, whatever the models have become.
+//! Files written by version 0.1.0 still open, however the models have changed.
 
 use serde_json::json;
 
 use super::{data, folder_with, run};
 
-/// Replay files of format 3: what was recorded is told, and the scenario runs on today's models.
+/// Replay files of format 3: the recorded result is reported, and the scenario runs on the current models.
 #[test]
-fn recorded_runs_open_and_are_told() {
+fn old_replay_files_open_and_report_their_recorded_result() {
     for (name, law) in [("held", "null"), ("not-met", "expect.permitted_losses"), ("broken", "R-CANDIDATE-COMPLETE")] {
         let path = data("recorded").join(name).with_extension("flt").display().to_string();
         let (status, said) = run(folder_with(&[]).path(), &["replay", &path, "--format", "json"]);
@@ -18,12 +18,13 @@ fn recorded_runs_open_and_are_told() {
     }
 }
 
-/// The folder of a campaign: the same command goes on with it, and runs only what is not there.
+/// The same command resumes a campaign from its directory, and runs only the missing seeds.
 #[test]
-fn a_campaign_goes_on() {
+fn an_old_campaign_resumes() {
     let folder = folder_with(&["tiny.yaml"]);
-    let write = |name: &str, text: String| std::fs::write(folder.path().join(name), text).expect("it can be written");
-    std::fs::create_dir(folder.path().join("out")).expect("a folder can be made");
+    let write =
+        |name: &str, text: String| std::fs::write(folder.path().join(name), text).expect("the file can be written");
+    std::fs::create_dir(folder.path().join("out")).expect("a directory can be created");
     let campaign = json!({
         "build": "faultline 0.1.0", "name": "tiny", "scenario": include_str!("data/tiny.yaml"), "profile": "wan",
         "configuration": "kept", "strategy": "random", "from": 0, "to": 3, "shard": [1, 1]
@@ -43,8 +44,8 @@ fn a_campaign_goes_on() {
     write("out/results.jsonl", result(0, serde_json::Value::Null) + &result(1, failure));
     let typed = "fuzz --scenario tiny.yaml --keep-configuration --profile wan --seeds 0..3 --out out";
     let (status, said) = run(folder.path(), &typed.split(' ').collect::<Vec<_>>());
-    assert_eq!(status, Some(1), "what failed then counts: {said}");
-    for part in ["out was begun by faultline 0.1.0", "1 run now", "a record of 0.1.0"] {
+    assert_eq!(status, Some(1), "stored failures count: {said}");
+    for part in ["out was started by build faultline 0.1.0", "1 run now", "a record of 0.1.0"] {
         assert!(said.contains(part), "`{part}` is missing in:\n{said}");
     }
 }

@@ -1,4 +1,4 @@
-//! A verdict is given whether or not anything can be written: CI reads the exit status.
+//! The exit status reports the verdict even if nothing can be written, because CI depends on it.
 
 use std::fs::{File, create_dir};
 use std::path::Path;
@@ -8,13 +8,13 @@ use super::{copy, folder, sim, text};
 
 const LOSSY: [&str; 4] = ["run", "lossy.yaml", "--seed", "1"];
 
-/// No file can take the place of a folder; unlike missing permissions this stops an administrator as well.
+/// Makes a path unwritable by creating a directory there. Unlike permissions, this also stops root.
 fn block(folder: &Path, name: &str) {
-    create_dir(folder.join(name)).expect("a folder can be made");
+    create_dir(folder.join(name)).expect("a directory can be created");
 }
 
 fn names(folder: &Path) -> Vec<String> {
-    let entries = std::fs::read_dir(folder).expect("a folder can be read");
+    let entries = std::fs::read_dir(folder).expect("the directory can be read");
     let mut names: Vec<_> =
         entries.map(|entry| entry.expect("it can be read").file_name().to_string_lossy().into_owned()).collect();
     names.sort();
@@ -22,55 +22,55 @@ fn names(folder: &Path) -> Vec<String> {
 }
 
 #[test]
-fn a_broken_run_is_told_whole_where_its_replay_file_cannot_be_written() {
+fn a_failing_run_is_fully_reported_when_its_replay_file_cannot_be_written() {
     let folder = folder();
     copy("lossy.yaml", folder.path());
     block(folder.path(), "lossy-1.flt");
     for format in ["text", "json"] {
-        let run = sim(folder.path(), &[&LOSSY[..], &["--format", format]].concat()).output().expect("it runs");
+        let run = sim(folder.path(), &[&LOSSY[..], &["--format", format]].concat()).output().expect("the binary runs");
         let said = text(&run);
         assert_eq!(run.status.code(), Some(1), "{said}");
-        for part in ["permitted_losses", "fingerprint", "there is no replay file of this run: lossy-1.flt: "] {
+        for part in ["permitted_losses", "fingerprint", "the replay file was not saved: lossy-1.flt: "] {
             assert!(said.contains(part), "`{part}` is missing in:\n{said}");
         }
     }
-    assert_eq!(names(folder.path()), ["lossy-1.flt", "lossy.yaml"], "nothing half-written stays behind");
+    assert_eq!(names(folder.path()), ["lossy-1.flt", "lossy.yaml"], "no partial file is left");
 }
 
 #[test]
-fn a_file_that_was_asked_for_fails_the_command_where_all_is_well_otherwise() {
+fn an_unwritable_requested_file_fails_an_otherwise_passing_run() {
     let folder = folder();
     copy("tiny.yaml", folder.path());
     block(folder.path(), "wanted.flt");
-    let run = sim(folder.path(), &["run", "tiny.yaml", "--record", "wanted.flt"]).output().expect("it runs");
+    let run = sim(folder.path(), &["run", "tiny.yaml", "--record", "wanted.flt"]).output().expect("the binary runs");
     let said = text(&run);
     assert_eq!(run.status.code(), Some(2), "{said}");
     assert!(said.contains("PASS  ") && said.contains("wanted.flt: "), "{said}");
 }
 
 #[test]
-fn a_reader_that_leaves_early_changes_no_exit_status() {
+fn a_closed_pipe_does_not_change_the_exit_status() {
     let folder = folder();
     copy("lossy.yaml", folder.path());
     for format in ["text", "json"] {
         let args = [&LOSSY[..], &["--format", format]].concat();
-        let mut run = sim(folder.path(), &args).stdout(Stdio::piped()).spawn().expect("it runs");
+        let mut run = sim(folder.path(), &args).stdout(Stdio::piped()).spawn().expect("the binary runs");
         drop(run.stdout.take());
-        assert_eq!(run.wait().expect("it ends").code(), Some(1), "{format}");
+        assert_eq!(run.wait().expect("the process exits").code(), Some(1), "{format}");
     }
-    let mut list = sim(folder.path(), &["scenarios", "list"]).stdout(Stdio::piped()).spawn().expect("it runs");
+    let mut list = sim(folder.path(), &["scenarios", "list"]).stdout(Stdio::piped()).spawn().expect("the binary runs");
     drop(list.stdout.take());
-    assert_eq!(list.wait().expect("it ends").code(), Some(0), "a list has nothing to judge");
+    assert_eq!(list.wait().expect("the process exits").code(), Some(0), "a listing has no verdict");
 }
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_full_disk_behind_standard_output_is_named_and_hides_no_verdict() {
+fn a_full_disk_on_standard_output_is_reported_and_does_not_hide_the_verdict() {
     let folder = folder();
     copy("lossy.yaml", folder.path());
     for (args, status) in [(&LOSSY[..], 1), (&["laws"], 2)] {
-        let full = File::options().write(true).open("/dev/full").expect("Linux has it");
-        let run = sim(folder.path(), args).stdout(full).output().expect("it runs");
+        let full = File::options().write(true).open("/dev/full").expect("/dev/full exists");
+        let run = sim(folder.path(), args).stdout(full).output().expect("the binary runs");
         assert_eq!(run.status.code(), Some(status), "{}", text(&run));
         assert!(text(&run).contains("standard output: No space left on device"), "{}", text(&run));
     }

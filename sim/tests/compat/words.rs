@@ -1,4 +1,4 @@
-//! Words of scenario files, and the names of laws, defects and scenarios that scripts and CI recipes mention.
+//! Keys of scenario files, and the names of invariants, known bugs and scenarios that scripts and CI recipes use.
 
 use super::{data, folder_with, missing, run};
 
@@ -19,9 +19,9 @@ fn every_name_is_still_there() {
     }
 }
 
-/// `sim scenarios show X > mine.yaml` is how one's own file begins.
+/// Users start their own files with `sim scenarios show X > mine.yaml`.
 #[test]
-fn what_is_shown_of_a_scenario_can_be_read_again() {
+fn a_printed_scenario_can_be_parsed_again() {
     let folder = folder_with(&[]);
     let (status, shown) = run(folder.path(), &["scenarios", "show", "stretch-cluster"]);
     assert_eq!(status, Some(0), "{shown}");

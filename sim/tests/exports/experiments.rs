@@ -76,7 +76,7 @@ fn labels_of_a_strimzi_cluster_select_its_controllers_too() {
     }
     for labels in ["strimzi.io/cluster: other", "strimzi.io/cluster: shop, tier: gold", "strimzi.io/kind: KafkaBridge"]
     {
-        assert!(with(labels).unwrap_err().contains("who is"), "{labels}");
+        assert!(with(labels).unwrap_err().contains("unknown target"), "{labels}");
     }
 }
 

@@ -76,7 +76,7 @@ fn an_exported_script_imports_as_its_faults_and_warns_if_it_was_edited() {
         };
         let same = import(&text);
         assert!(same.contains("{at: 2s, for: 5s, fault: kill, process: controller101}"), "{same}");
-        assert!(!same.contains("edited") && !same.contains("not taken"), "{same}");
+        assert!(!same.contains("edited") && !same.contains("skipped: "), "{same}");
         assert!(import(&text.replace("700 end 1", "900 end 1")).contains("edited after the export"));
         assert!(import(&text.replace("Kill", "Kiln")).contains("this fault cannot be read"));
     }

@@ -3,7 +3,7 @@
 //! Routes, qdiscs and nftables are real. Everything that would change the machine itself is a stub that logs its call.
 #![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "these hosts run in real time")]
 
-use std::io::{BufRead, BufReader};
+use std::io::{BufRead, BufReader, Write};
 use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
@@ -69,6 +69,11 @@ const TC_WITHOUT_NETEM: &str = r#"words="$*"
 case $words in *' netem '*) set -- ${words%% netem *} pfifo ;; esac
 PATH=${PATH#*:} exec tc "$@""#;
 
+/// Reports a skipped test on the real standard error, which the test harness does not capture.
+fn skipped(why: &str) {
+    std::io::stderr().write_all(format!("skipped: {why}\n").as_bytes()).expect("standard error is writable");
+}
+
 struct Lab {
     /// Prefix of the namespaces' names.
     name: String,
@@ -78,19 +83,18 @@ struct Lab {
 }
 
 impl Lab {
-    /// Returns `None`, and prints why, if this machine cannot make the hosts.
-    #[expect(clippy::print_stderr, reason = "a skipped test says so")]
+    /// Creates the hosts. Reports the test as skipped and returns `None` if this machine cannot.
     fn new(test: &str, faults: &[&str]) -> Option<Self> {
         let name = format!("fx{test}{}", std::process::id());
         let mut lab = Self { name, directory: Directory::new(), before: String::new() };
         let needs = "[ $(id -u) = 0 ] && for tool in ip tc nft flock setsid unshare; do command -v $tool || exit; done";
         if lab.sh(needs).status != Some(0) {
-            eprintln!("skipped: root, ip, tc, nft, flock, setsid and unshare are needed");
+            skipped("root, ip, tc, nft, flock, setsid and unshare are needed");
             return None;
         }
         let set_up = lab.sh(SET_UP);
         if set_up.status != Some(0) {
-            eprintln!("skipped: cannot set up network namespaces with veth, htb and nftables: {}", set_up.err);
+            skipped(&format!("cannot set up network namespaces with veth, htb and nftables: {}", set_up.err));
             return None;
         }
         STUBS.iter().for_each(|(program, script)| lab.directory.stub(program, script));
@@ -193,7 +197,7 @@ fn an_interrupted_script_leaves_every_host_as_it_found_it() {
         let was_changed = step < STEPS / 2 || lab.state() != lab.before;
         let interrupted = Instant::now();
         lab.sh(&format!("kill -s {signal} -- {group}{}", script.id()));
-        let status = script.wait().expect("it ends").code();
+        let status = script.wait().expect("the process exits").code();
         assert!(seen.len() == step as usize && !seen.concat().contains("failed") && was_changed, "{case}: {seen:?}");
         if signal == "KILL" {
             lab.wait_until("the watchdog has rolled back", |lab| lab.leftovers().is_empty());
@@ -244,7 +248,7 @@ fn a_failed_step_is_reported_and_the_operators_route_stays() {
 }
 
 #[test]
-fn a_reboot_is_preceded_by_the_rollback_of_what_would_survive_it_and_followed_by_the_remaining_steps() {
+fn a_reboot_rolls_back_persistent_faults_first_and_then_runs_the_remaining_steps() {
     let faults = [
         "at: 0s, for: 5s, fault: clock-jump, host: b, by: 2h",
         "at: 0s, for: 5s, fault: cut, from: a, to: b",

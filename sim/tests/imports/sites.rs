@@ -251,7 +251,7 @@ fn a_controllers_own_rack_and_swarm_placement_are_sites() {
 }
 
 #[test]
-fn a_spread_over_a_label_that_is_no_failure_domain_makes_no_sites() {
+fn a_spread_over_a_label_that_is_not_a_failure_domain_creates_no_sites() {
     let pod = "template: {pod: {topologySpreadConstraints: [{maxSkew: 1, topologyKey: karpenter.sh/capacity-type}]}}";
     let file = strimzi("Kafka", SHOP, "kafka: {version: 3.9.0}")
         + &strimzi("KafkaNodePool", "name: a", &format!("replicas: 3, roles: [broker, controller], {pod}"));

@@ -116,7 +116,7 @@ fn bad_huge_and_deeply_nested_files_are_refused_with_their_line() {
         (nested("1 + ", ""), "main.tf:2: not valid HCL"),
         (nested("a ? 1 : ", ""), "main.tf:2: not valid HCL"),
         ("a {\n".repeat(50_000), "not valid HCL"),
-        ("# x\n".repeat(600_000) + "a = 1", "a Terraform file may have 2097152"),
+        ("# x\n".repeat(600_000) + "a = 1", "the limit for a Terraform file is 2097152"),
         (
             configured(&format!("<<E\n{}E", "a=1\n".repeat(5_000)), ""),
             "main.tf:1010: `server_properties` may have at most",

@@ -1,5 +1,5 @@
-//! The faults that the laboratory can bring about itself: silent cuts, processes that are killed or stand still, names that lead
-//! elsewhere, and an operator who deletes `/controller`.
+//! The faults that the lab injects itself: silent cuts, killed or paused processes, wrong DNS answers, and the deletion
+//! of `/controller`.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -10,26 +10,26 @@ use scenarios::Scenario;
 use scenarios::fault::{DnsAnswer, Fault, Mode, Ports, ProcessSelector};
 use scenarios::schedule::Schedule;
 
-/// The beginnings and ends of all faults, in order.
+/// The starts and ends of all faults, in time order.
 #[derive(Debug)]
 pub(crate) struct Steps(BTreeMap<(Instant, bool, usize), ()>);
 
-/// What is due.
+/// The start or end of a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Step {
-    /// The fault at that position of the schedule begins.
+    /// The fault at this index of the schedule starts.
     Begin(usize),
-    /// It ends.
+    /// The fault at this index of the schedule ends.
     End(usize),
 }
 
 impl Steps {
-    /// The steps of a fault phase that begins now.
+    /// Returns the steps of a fault phase that begins at `start`.
     pub(crate) fn new(schedule: &Schedule, start: Instant) -> Self {
         let at = |span: models::time::Span| start + Duration::from_nanos(span.as_ns());
         let mut steps = BTreeMap::new();
         for (index, fault) in schedule.faults.iter().enumerate() {
-            // What ends at a moment ends before something else begins there; what takes no time begins first all the same.
+            // At the same instant, ends come before starts, except that an instantaneous fault starts before it ends.
             let instant = Duration::from_nanos(u64::from(fault.duration == models::time::Span::ZERO));
             steps.insert((at(fault.at), true, index), ());
             steps.insert((at(fault.end()) + instant, false, index), ());
@@ -37,31 +37,31 @@ impl Steps {
         Self(steps)
     }
 
-    /// The next step, if it is due.
+    /// Removes and returns the next step, if it is due.
     pub(crate) fn next(&mut self) -> Option<Step> {
         let next = self.0.first_entry().filter(|next| next.key().0 <= Instant::now())?;
         let ((_, begins, index), ()) = next.remove_entry();
         Some(if begins { Step::Begin(index) } else { Step::End(index) })
     }
 
-    /// Whether nothing is left.
+    /// Returns whether no step is left.
     pub(crate) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 }
 
-/// The host that a name leads to, if it leads to any.
+/// Returns the host that a DNS answer resolves to, if any.
 pub(crate) fn leads_to(answer: DnsAnswer) -> Option<HostId> {
     if let DnsAnswer::Host(host) = answer { Some(host) } else { None }
 }
 
-/// Refuses, before anything is built, what could not be carried out.
+/// Checks that the lab supports the scenario, before anything is built.
 ///
 /// # Errors
-/// The first such thing.
+/// If the scenario has a consumer group or an unsupported fault.
 pub(crate) fn check(scenario: &Scenario, schedule: &Schedule) -> Result<()> {
     if !scenario.workload.groups().is_empty() {
-        bail!("`{}`: the laboratory's consumers are members of no group", scenario.name);
+        bail!("`{}`: the lab does not support consumer groups", scenario.name);
     }
     for timed in &schedule.faults {
         let known = match &timed.fault {
@@ -76,8 +76,8 @@ pub(crate) fn check(scenario: &Scenario, schedule: &Schedule) -> Result<()> {
         if !known {
             let text = timed.text(scenario);
             bail!(
-                "`{text}`: the laboratory knows silent cuts of hosts, brokers and ZooKeeper servers that are killed or paused, names that lead \
-                 elsewhere, and the deletion of `/controller`"
+                "`{text}`: the lab supports only silent cuts between hosts, killing or pausing brokers and \
+                 ZooKeeper servers, wrong DNS answers, and deleting `/controller`"
             );
         }
     }

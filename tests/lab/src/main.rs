@@ -1,5 +1,5 @@
-//! Runs a scenario on real ZooKeeper and Kafka, on hosts that are network namespaces of this machine, and writes the history that
-//! `sim bridge judge` reads. `run`, beside this crate, is what people start: it fetches the servers, and removes whatever is left.
+//! Runs a scenario on real ZooKeeper and Kafka in network namespaces of this machine, and writes a history for `sim
+//! bridge judge`. Start it with `tests/lab/run`, which downloads the servers and cleans up afterwards.
 
 mod faults;
 mod network;
@@ -20,7 +20,7 @@ use replay::base;
 use scenarios::Scenario;
 use scenarios::schedule::Schedule;
 
-/// What runs, as `pom.xml` has it.
+/// Versions of the servers; they must match `pom.xml`.
 const KAFKA: &str = "3.6.2";
 const ZOOKEEPER: &str = "3.8.4";
 
@@ -29,19 +29,19 @@ const ZOOKEEPER: &str = "3.8.4";
 struct Args {
     /// The name of a built-in scenario, or a scenario file.
     scenario: String,
-    /// What decides the schedule.
+    /// Seed of the fault schedule.
     #[arg(long, default_value_t = 0)]
     seed: u64,
-    /// Where the history goes.
+    /// File to write the history to.
     #[arg(long, value_name = "FILE", required_unless_present = "serve")]
     out: Option<PathBuf>,
     /// Only start the servers, and write an inventory of them for `sim bridge`.
     #[arg(long, value_name = "INVENTORY", conflicts_with = "out")]
     serve: Option<PathBuf>,
-    /// The folder with everything on the class path.
+    /// Directory with all files of the class path.
     #[arg(long, value_name = "DIR")]
     classes: PathBuf,
-    /// A folder for data and logs, best in memory.
+    /// Directory for data and logs, preferably on a tmpfs.
     #[arg(long, value_name = "DIR")]
     work: PathBuf,
 }
@@ -56,9 +56,9 @@ fn main() -> ExitCode {
     }
 }
 
-/// A line for whoever waits.
+/// Prints a progress or error message.
 fn say(line: &str) {
-    // Where standard error is closed there is nobody to tell.
+    // A closed standard error cannot be reported anywhere.
     let _ = writeln!(std::io::stderr(), "lab: {line}");
 }
 
@@ -67,7 +67,7 @@ fn run(args: &Args) -> Result<()> {
     if let Some(inventory) = &args.serve {
         return serve::serve(&scenario, inventory, args);
     }
-    let out = args.out.as_deref().context("`--out` says where the history goes")?;
+    let out = args.out.as_deref().context("`--out` is required")?;
     let schedule = Schedule::draw(&scenario, args.seed);
     faults::check(&scenario, &schedule)?;
     session::run(&schedule.written_into(&scenario), &schedule, out, args)
@@ -85,10 +85,10 @@ fn read(name: &str) -> Result<Scenario> {
     scenarios::library::find(name).map_err(anyhow::Error::msg)?.scenario().map_err(text)
 }
 
-/// The scenario with the releases that the laboratory has, and the defects of these: so it is compared with what ran.
+/// Gives the scenario the lab's server versions and their known bugs, so that a comparison simulates what really ran.
 fn as_it_runs(mut scenario: Scenario) -> Result<Scenario> {
     if !scenario.others.is_empty() || !scenario.cluster.has_kafka() {
-        bail!("`{}`: the laboratory runs one cluster of ZooKeeper and Kafka", scenario.name);
+        bail!("`{}`: the lab supports only a single Kafka cluster with ZooKeeper", scenario.name);
     }
     let (kafka, zookeeper) = (KafkaRelease::parse(KAFKA), ZooKeeperRelease::parse(ZOOKEEPER));
     let (kafka, zookeeper) = (kafka.map_err(anyhow::Error::msg)?, zookeeper.map_err(anyhow::Error::msg)?);

@@ -1,6 +1,6 @@
-//! The network of the scenario: a namespace for each host and for the router of each site, and a line between every two sites.
+//! The scenario's network: a namespace for each host and for each site's router, and a link between every two sites.
 //!
-//! All names begin with [`PREFIX`], by which `run` finds what has to be removed. No interface of the machine itself is touched.
+//! All names begin with [`PREFIX`], which `run` uses to clean up. The machine's own interfaces are not touched.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -16,12 +16,12 @@ use scenarios::topology::SiteId;
 
 use crate::say;
 
-/// Of every namespace.
+/// Prefix of every namespace.
 pub(crate) const PREFIX: &str = "faultline-lab-";
-/// The gateway of every host; each is alone with its router on a line.
+/// The gateway of every host. Each host has its own link to its router.
 const GATEWAY: &str = "169.254.1.1";
 
-/// The network as it stands.
+/// The hosts and routers that were built.
 #[derive(Debug)]
 pub(crate) struct Network {
     hosts: Vec<Host>,
@@ -35,13 +35,13 @@ struct Host {
     address: String,
 }
 
-/// The namespace of a host.
+/// Returns the namespace of a host.
 fn of_host(host: HostId) -> String {
     format!("{PREFIX}h{}", host.0)
 }
 
 impl Network {
-    /// Builds it. `work` is for sockets of the lines.
+    /// Builds the network. The links' sockets go in `work`.
     pub(crate) fn build(scenario: &Scenario, work: &Path) -> Result<Self> {
         let topology = &scenario.topology;
         let sites: Vec<_> = (0..topology.sites.len()).map(|site| format!("{PREFIX}s{site}")).collect();
@@ -50,7 +50,7 @@ impl Network {
             .map(|(number, host)| Host { site: host.site, address: format!("10.90.{}.{number}", host.site.0 + 1) })
             .collect();
         if hosts.len() > 250 || sites.len() > 250 {
-            bail!("`{}` has more hosts than the laboratory has addresses for", scenario.name);
+            bail!("`{}` is too large: the lab has addresses for at most 250 hosts and 250 sites", scenario.name);
         }
         let names = topology.hosts.iter().map(|host| host.name.clone()).collect();
         let network = Self { hosts, names, sites };
@@ -72,7 +72,7 @@ impl Network {
         Ok(network)
     }
 
-    /// The hosts as `sim bridge` knows them.
+    /// Returns the hosts as an inventory for `sim bridge`.
     pub(crate) fn inventory(&self) -> Inventory {
         let host = |((host, name), id): ((&Host, &String), HostId)| RealHost {
             name: name.clone(),
@@ -88,12 +88,13 @@ impl Network {
         Inventory { hosts, ..Inventory::default() }
     }
 
-    /// The address of a host.
+    /// Returns the address of a host.
     pub(crate) fn address(&self, host: HostId) -> &str {
         &self.hosts[usize::from(host.0)].address
     }
 
-    /// Has names looked up at a host lead where `answer` says. There is no resolver that could answer: names stand in a file.
+    /// Makes each host name resolve on `host` as `answer` specifies. Names come from a hosts file; there is no DNS
+    /// server.
     pub(crate) fn resolve(&self, host: HostId, answer: impl Fn(HostId) -> Option<HostId>) -> Result<()> {
         let folder = PathBuf::from("/etc/netns").join(of_host(host));
         fs::create_dir_all(&folder).with_context(|| folder.display().to_string())?;
@@ -103,13 +104,13 @@ impl Network {
                 names += &format!("{} {name}\n", self.address(answer));
             }
         }
-        // Written in place: processes that run have this file for their own.
+        // Write in place, because running processes have this file bind-mounted.
         fs::write(folder.join("hosts"), names)?;
         fs::write(folder.join("nsswitch.conf"), "passwd: files\ngroup: files\nhosts: files\n")?;
         Ok(())
     }
 
-    /// A line between a host and its site's router, so that a rule there parts it from everybody.
+    /// Links a host to its site's router, so that a rule on the router can isolate it.
     fn connect(&self, host: HostId) -> Result<()> {
         let Host { site, address } = &self.hosts[usize::from(host.0)];
         let (router, namespace, line) = (&self.sites[usize::from(site.0)], of_host(host), format!("h{}", host.0));
@@ -123,7 +124,7 @@ impl Network {
         ip(&format!("-n {namespace} route add default via {GATEWAY} src {address}"))
     }
 
-    /// A line between two routers, on which packets take `delay` each way if this machine can do that.
+    /// Links two routers, with a one-way `delay` if this machine supports it.
     fn join(&self, a: SiteId, b: SiteId, delay: Span, work: &Path) -> Result<()> {
         let line = format!("w{}x{}", a.0, b.0);
         let ends = [(a, b, 1), (b, a, 2)];
@@ -136,9 +137,8 @@ impl Network {
         if delay > Span::ZERO && !(delays(here) && delays(there)) {
             ip(&format!("-n {here} link del {line}"))?;
             if !delay_by_wire(&line, [here, there], delay, work)? {
-                say(
-                    "this kernel lacks sch_netem, and vde's wirefilter is not installed: packets between sites take no time",
-                );
+                say("this kernel lacks sch_netem, and vde's wirefilter is not installed: links between sites \
+                     have no delay");
                 ip(&format!("-n {here} link add {line} type veth peer name {line} netns {there}"))?;
             }
         }
@@ -153,14 +153,15 @@ impl Network {
         Ok(())
     }
 
-    /// A command inside a host.
+    /// Returns a command that runs inside a host.
     pub(crate) fn command(&self, host: HostId, program: &str) -> Command {
         let mut command = Command::new("ip");
         command.args(["netns", "exec", &of_host(host), program]);
         command
     }
 
-    /// Drops all packets on these directed pairs of hosts, silently, until [`Network::heal`] is told the same.
+    /// Silently drops all packets between these directed pairs of hosts, until [`Network::heal`] is called with the
+    /// same arguments.
     pub(crate) fn cut(&self, number: u32, links: &[(HostId, HostId)]) -> Result<()> {
         for (site, links) in self.by_site(links) {
             let pair = |(from, to): &(HostId, HostId)| format!("{} . {}", self.address(*from), self.address(*to));
@@ -187,7 +188,7 @@ impl Network {
         Ok(())
     }
 
-    /// Directed pairs of hosts by the router that the first of them sends to.
+    /// Groups directed pairs of hosts by the sender's router.
     fn by_site(&self, links: &[(HostId, HostId)]) -> BTreeMap<&str, Vec<(HostId, HostId)>> {
         let mut sites: BTreeMap<&str, Vec<_>> = BTreeMap::new();
         for link in links {
@@ -198,7 +199,8 @@ impl Network {
     }
 }
 
-/// Joins two namespaces by vde's `wirefilter`, which holds packets back without the kernel's help. False where it is missing.
+/// Joins two namespaces with vde's `wirefilter`, which delays packets in user space. Returns false if it is not
+/// installed.
 fn delay_by_wire(line: &str, ends: [&String; 2], delay: Span, work: &Path) -> Result<bool> {
     let found =
         |program: &str| Command::new("which").arg(program).stdout(Stdio::null()).status().is_ok_and(|it| it.success());

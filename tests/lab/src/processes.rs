@@ -1,4 +1,4 @@
-//! Servers as processes: started, killed, paused, and started again by a supervisor when they end by themselves.
+//! Server processes: started, killed, paused, and restarted by a supervisor after they exit.
 
 use std::collections::BTreeMap;
 use std::process::{Child, Command};
@@ -14,7 +14,7 @@ use scenarios::scenario::Restart;
 pub(crate) struct Processes {
     running: BTreeMap<ProcessId, Child>,
     supervisor: Option<Duration>,
-    /// Who is started when, after having ended by itself.
+    /// Restart time of each process that has exited on its own.
     due: BTreeMap<ProcessId, Instant>,
 }
 
@@ -32,7 +32,7 @@ impl Processes {
         self.running.insert(process, child);
     }
 
-    /// `kill -9`. The supervisor leaves it to the fault to start it again.
+    /// Sends SIGKILL. The supervisor does not restart the process; the end of the fault does.
     pub(crate) fn kill(&mut self, process: ProcessId) -> Result<bool> {
         self.due.remove(&process);
         let Some(mut child) = self.running.remove(&process) else { return Ok(false) };
@@ -41,7 +41,7 @@ impl Processes {
         Ok(true)
     }
 
-    /// SIGSTOP, or SIGCONT if it is to go on. False if it does not run.
+    /// Sends SIGSTOP, or SIGCONT to resume. Returns false if the process is not running.
     pub(crate) fn pause(&self, process: ProcessId, goes_on: bool) -> Result<bool> {
         let Some(child) = self.running.get(&process) else { return Ok(false) };
         let signal = if goes_on { "-CONT" } else { "-STOP" };
@@ -52,7 +52,7 @@ impl Processes {
         Ok(true)
     }
 
-    /// Who has ended by itself since the last look, and how. The supervisor will start them again.
+    /// Returns the processes that have exited since the last call, and schedules their restart.
     pub(crate) fn ended(&mut self) -> Result<Vec<(ProcessId, Saw)>> {
         let mut ended = Vec::new();
         for (process, child) in &mut self.running {
@@ -67,7 +67,7 @@ impl Processes {
         Ok(ended)
     }
 
-    /// Who is to be started by the supervisor now.
+    /// Returns the processes that are due to be restarted.
     pub(crate) fn due(&self) -> Vec<ProcessId> {
         self.due.iter().filter(|(_, at)| **at <= Instant::now()).map(|(process, _)| *process).collect()
     }

@@ -1,4 +1,4 @@
-//! The cluster for somebody else: its servers are started, and an inventory tells `sim bridge` where they are.
+//! `--serve`: starts the servers and writes an inventory of them for `sim bridge`.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -15,7 +15,7 @@ use crate::Args;
 use crate::network::Network;
 use crate::servers::{Servers, java};
 
-/// Starts the servers, which live on by themselves, and writes the inventory when all of them have been started.
+/// Starts the servers as detached processes, and writes the inventory once all have been started.
 pub(crate) fn serve(scenario: &Scenario, inventory: &Path, args: &Args) -> Result<()> {
     let deployment = scenario.deployment();
     let network = Network::build(scenario, &args.work)?;
@@ -23,7 +23,7 @@ pub(crate) fn serve(scenario: &Scenario, inventory: &Path, args: &Args) -> Resul
     let observers = tasks::hosts(&deployment);
     let mut out = "hosts:\n".to_owned();
     for (id, host) in scenario.topology.host_ids().zip(network.inventory().hosts) {
-        let Inside::Netns(namespace) = &host.way.inside else { bail!("{} is no namespace", host.name) };
+        let Inside::Netns(namespace) = &host.way.inside else { bail!("{} is not a network namespace", host.name) };
         writeln!(out, "  {}:\n    netns: {namespace}\n    address: {}", scalar(&host.name), network.address(id))?;
         if observers.contains(&id) {
             let mut observer = java(&network, &args.classes, id);
@@ -53,19 +53,19 @@ pub(crate) fn serve(scenario: &Scenario, inventory: &Path, args: &Args) -> Resul
             )?;
         }
     }
-    // Whoever waits for the file finds all of it.
+    // Write atomically, because another process polls for the file.
     let whole = inventory.with_extension("new");
     fs::write(&whole, out)?;
     fs::rename(&whole, inventory).with_context(|| inventory.display().to_string())
 }
 
-/// The command that a host carries out, without the way there.
+/// Returns the `java` command line without its `ip netns exec` prefix.
 fn inside(command: &Command) -> Result<String> {
     let words = command.get_args().skip_while(|word| *word != "java").map(|word| word.to_string_lossy());
     Ok(shlex::try_join(words.collect::<Vec<_>>().iter().map(AsRef::as_ref))?)
 }
 
-/// Starts a server, and again if it ends by itself. Who is killed is left to whoever did that.
+/// Returns a script that starts a server and restarts it when it exits, unless SIGKILL or SIGTERM ended it.
 fn script(server: &str, folder: &Path) -> Result<String> {
     let folder = folder.display().to_string();
     Ok(format!(

@@ -15,7 +15,7 @@ use scenarios::deployment::{Process, ProcessKind};
 
 use crate::network::Network;
 
-/// What servers are made of.
+/// Inputs for configuring and starting servers.
 #[derive(Debug)]
 pub(crate) struct Servers<'a> {
     pub(crate) scenario: &'a Scenario,
@@ -25,7 +25,7 @@ pub(crate) struct Servers<'a> {
 }
 
 impl Servers<'_> {
-    /// The command that starts a server. What it says goes to a log of its own.
+    /// Returns the command that starts a server. Its output goes to its own log.
     pub(crate) fn command(&self, process: &Process) -> Result<Command> {
         let folder = self.work.join(&process.name);
         fs::create_dir_all(&folder)?;
@@ -47,13 +47,13 @@ impl Servers<'_> {
                 ]);
                 command.arg("kafka.Kafka").arg(self.server_properties(*broker, &folder)?);
             }
-            _ => unreachable!("clients are the observers' business"),
+            _ => unreachable!("clients are run by the observers"),
         }
         command.stdin(Stdio::null()).stdout(log(&folder)?).stderr(Stdio::piped());
         Ok(command)
     }
 
-    /// Where these ZooKeeper servers are reached, as clients are told.
+    /// Returns the connect string for these ZooKeeper servers.
     fn connect(&self, servers: &[Sid]) -> String {
         let all = &self.scenario.cluster.zookeeper.servers;
         let hosts = servers.iter().filter_map(|sid| all.iter().find(|server| server.sid == *sid));
@@ -76,7 +76,7 @@ impl Servers<'_> {
         let mut text =
             format!("dataDir={}\nclientPort={}\nadmin.enableServer=false\n", folder.display(), ZK_CLIENT_PORT);
         for (name, value) in lines {
-            // The file's own names lack the word that begins those of system properties.
+            // Keys in `zoo.cfg` lack the `zookeeper.` prefix of the system properties.
             text += &format!("{}={value}\n", name.strip_prefix("zookeeper.").unwrap_or(name));
         }
         for server in &ensemble.servers {
@@ -88,9 +88,9 @@ impl Servers<'_> {
     fn server_properties(&self, id: BrokerId, folder: &Path) -> Result<PathBuf> {
         let kafka = &self.scenario.cluster.kafka;
         let broker =
-            kafka.brokers.iter().find(|broker| broker.id == id).context("the broker is one of the scenario's")?;
+            kafka.brokers.iter().find(|broker| broker.id == id).context("the broker is not in the scenario")?;
         let Broker { zookeeper_connect, config, .. } = broker;
-        // By name, so that a resolver can lie.
+        // Advertise a host name, so that DNS faults have an effect.
         let name = self.scenario.topology.host_name(broker.host);
         let mut text = format!("broker.id={id}\nlisteners=PLAINTEXT://{name}:{KAFKA_PORT}\n");
         text += &format!("zookeeper.connect={}\n", self.connect(zookeeper_connect));
@@ -110,18 +110,18 @@ fn kafka_defaults(scenario: &Scenario) -> BrokerConfig {
     scenario.cluster.kafka.broker_defaults()
 }
 
-/// A JVM on a host, made for a quick start: what is measured lasts a few minutes.
+/// Returns a command for a JVM on a host, tuned for a quick start because runs last only minutes.
 pub(crate) fn java(network: &Network, classes: &Path, host: HostId) -> Command {
     let mut command = network.command(host, "java");
     command.args(["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto", "-Xlog:disable"]);
     let classes = classes.display();
-    // Left by the rehearsal; where there is none, the start takes longer.
+    // The class data archive comes from the rehearsal run. Without it the JVM only starts more slowly.
     command.arg(format!("-XX:SharedArchiveFile={classes}/lab.jsa")).args(["-cp", &format!("{classes}/*")]);
     command.arg(format!("-Dlog4j.configuration=file:{classes}/log4j.properties"));
     command
 }
 
-/// The log in a process's folder, to be gone on with.
+/// Opens the log in a process's directory for appending.
 pub(crate) fn log(folder: &Path) -> Result<File> {
     Ok(OpenOptions::new().create(true).append(true).open(folder.join("log"))?)
 }

@@ -1,4 +1,4 @@
-//! A run from the first process to the last record that is read.
+//! A lab run, from starting the first process to the final read.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -29,11 +29,11 @@ use crate::processes::Processes;
 use crate::servers::{Servers, java, log};
 use crate::{Args, KAFKA, ZOOKEEPER, say};
 
-/// How long a cluster may take to start on a busy machine.
+/// Time limit for starting a cluster on a busy machine.
 const START: Duration = Duration::from_secs(300);
-/// A moment of the run.
+/// Polling interval.
 const TICK: Duration = Duration::from_millis(20);
-/// What is said on standard error by a broker that has registered, before the epoch (`KafkaZkClient.registerBroker`).
+/// Text that precedes the epoch when a broker logs its registration (`KafkaZkClient.registerBroker`).
 const EPOCH: &str = "czxid (broker epoch): ";
 
 /// A run in progress.
@@ -45,7 +45,7 @@ struct Session<'a> {
     inventory: Inventory,
     processes: Processes,
     watch: Watch,
-    /// What each fault hits, by its position in the schedule: roles change.
+    /// The resolved targets of each fault, by schedule index. They are stored because roles change.
     hit: BTreeMap<usize, FaultScope>,
 }
 
@@ -100,7 +100,7 @@ impl Lead for Session<'_> {
         &mut self.watch
     }
 
-    /// Takes what was said, and looks after the servers.
+    /// Records the observers' reports and supervises the servers.
     fn tick(&mut self) -> io::Result<()> {
         self.watch.listen(Instant::now() + TICK)?;
         self.look_after_servers().map_err(|error| io::Error::other(format!("{error:#}")))
@@ -112,7 +112,7 @@ impl Lead for Session<'_> {
 }
 
 impl Session<'_> {
-    /// Starts everything, and waits until all is well.
+    /// Starts everything and waits until the cluster is healthy.
     fn start(&mut self) -> Result<()> {
         let began = Instant::now();
         let (zookeepers, brokers): (Vec<_>, Vec<_>) =
@@ -120,7 +120,7 @@ impl Session<'_> {
                 self.deployment.process(*id).is_some_and(|it| matches!(it.kind, ProcessKind::ZooKeeper { .. }))
             });
         zookeepers.into_iter().try_for_each(|process| self.start_server(process))?;
-        // The observer that makes the topics comes first: nobody else is to find them missing.
+        // Start the observer that creates the topics first, so that no client finds them missing.
         let admin = self.scenario.workload.admin;
         self.observe(admin)?;
         self.until("ZooKeeper to serve", START, |watch| watch.record.zookeeper_serves())?;
@@ -134,7 +134,7 @@ impl Session<'_> {
         Ok(())
     }
 
-    /// The fault phase.
+    /// Runs the fault phase.
     fn strike(&mut self) -> Result<()> {
         self.watch.record.enter(Phase::Faults)?;
         let start = Instant::now();
@@ -171,8 +171,12 @@ impl Session<'_> {
                 self.watch.observers.tell(admin, "delete-controller")?;
             }
             Fault::Dns { host, name, answer } => {
-                let host =
-                    self.watch.record.roles().host(*host, self.deployment).context("a resolver belongs to a host")?;
+                let host = self
+                    .watch
+                    .record
+                    .roles()
+                    .host(*host, self.deployment)
+                    .context("the host of the DNS fault is unknown")?;
                 let lie = |other: HostId| if other == *name { faults::leads_to(*answer) } else { Some(other) };
                 self.servers.network.resolve(host, |other| if begins { lie(other) } else { Some(other) })?;
             }
@@ -201,18 +205,18 @@ impl Session<'_> {
         Ok(())
     }
 
-    /// Tells of servers that have ended by themselves, and starts them again when it is time.
+    /// Records servers that have exited, and restarts those that are due.
     fn look_after_servers(&mut self) -> Result<()> {
         for (process, saw) in self.processes.ended()? {
             let name = self.deployment.name(process);
-            say(&format!("{name} has ended by itself; its log tells why"));
+            say(&format!("{name} exited; see its log for the reason"));
             self.watch.record.see(name, saw)?;
         }
         self.processes.due().into_iter().try_for_each(|process| self.start_server(process))
     }
 
     fn start_server(&mut self, process: ProcessId) -> Result<()> {
-        let process = self.deployment.process(process).context("it is one of the scenario's")?;
+        let process = self.deployment.process(process).context("the process is not in the scenario")?;
         let mut child = self.servers.command(process)?.spawn().context("java")?;
         self.watch.record.see(&process.name, Saw::Started)?;
         self.listen(&mut child, &process.name)?;
@@ -220,9 +224,9 @@ impl Session<'_> {
         Ok(())
     }
 
-    /// Keeps what a server says, and tells of its registration.
+    /// Copies a server's standard error to its log, and records its registration.
     fn listen(&self, child: &mut Child, name: &str) -> Result<()> {
-        let said = child.stderr.take().context("a server has no pipe")?;
+        let said = child.stderr.take().context("the server's standard error is not piped")?;
         let mut log = log(&self.servers.work.join(name))?;
         let name = name.to_owned();
         let lines: Sender<Line> = self.watch.observers.ear();
@@ -230,7 +234,7 @@ impl Session<'_> {
             for line in BufReader::new(said).lines().map_while(Result::ok) {
                 if let Some(epoch) = line.split_once(EPOCH).and_then(|(_, rest)| rest.split(' ').next()?.parse().ok()) {
                     let entry = Entry { at_us: now_us(), of: name.clone(), saw: Saw::Registered { epoch } };
-                    // The laboratory may have ended.
+                    // The run may be over.
                     let _ = lines.send(Line::Seen(entry));
                 }
                 if writeln!(log, "{line}").is_err() {
