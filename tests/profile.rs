@@ -1,6 +1,7 @@
 //! The random faults of `stretch-cluster` are severe enough to reach interesting states, and violate no invariant.
 
 use models::laws::Coverage;
+use rayon::prelude::*;
 
 use crate::{complaints, run, scenario};
 
@@ -14,15 +15,7 @@ const NOT_WANTED: &str = "unclean election";
 #[test]
 fn each_state_is_reached_by_a_tenth_of_the_seeds_without_a_violation() {
     let scenario = scenario("stretch-cluster");
-    let half = |odd: u64| {
-        let scenario = scenario.clone();
-        move || (0..SEEDS / 2).map(|i| one(&scenario, 2 * i + odd)).collect::<Vec<_>>()
-    };
-    // Use two threads, as small machines have two cores. The runs are independent.
-    let coverages: Vec<Coverage> = std::thread::scope(|scope| {
-        let halves = [scope.spawn(half(0)), scope.spawn(half(1))];
-        halves.into_iter().flat_map(|h| h.join().expect("no run panics")).collect()
-    });
+    let coverages: Vec<Coverage> = (0..SEEDS).into_par_iter().map(|seed| one(&scenario, seed)).collect();
     for (index, (word, _)) in Coverage::default().flags().into_iter().enumerate() {
         let reached = coverages.iter().filter(|coverage| coverage.flags()[index].1).count() as u64;
         let enough = reached * 100 >= SEEDS * LEAST_PERCENT;

@@ -16,3 +16,4 @@ pub mod player;
 pub mod record;
 pub mod shrink;
 pub mod subject;
+pub mod threads;

@@ -11,18 +11,20 @@
 use std::fmt;
 use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::{env, io, thread};
 
 use faultline_record::base;
 use faultline_record::file::FileError;
+use faultline_record::threads::with_threads;
 use faultline_report::page::{self, Collector, Command, Page};
 use faultline_report::plan::Plan;
 use faultline_report::report::command::quoted;
 use faultline_scenario::build::BuildError;
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::observation::Observed;
+use rayon::prelude::*;
 use thiserror::Error;
 
 /// Prepares runs of a scenario that must pass every invariant and expectation.
@@ -193,30 +195,19 @@ impl Check {
 
 /// Returns the smallest failing seed. Seeds start in order, so every seed below a failure is always tried.
 fn first_failure(scenario: &Arc<Scenario>, seeds: Range<u64>, jobs: usize) -> Option<u64> {
-    let next = AtomicU64::new(seeds.start);
-    let first = Mutex::new(None);
-    let known = || *first.lock().unwrap_or_else(PoisonError::into_inner);
-    let work = || {
-        loop {
-            let seed = next.fetch_add(1, Ordering::Relaxed);
-            if seed >= seeds.end || seed < seeds.start || known().is_some_and(|first| first < seed) {
-                return;
-            }
-            let run = Plan::new(Arc::clone(scenario), Seeds::from(seed)).begin();
-            if !run.finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(())).judgement.is_clean() {
-                let mut first = first.lock().unwrap_or_else(PoisonError::into_inner);
-                *first = Some(first.map_or(seed, |first: u64| first.min(seed)));
-            }
-        }
+    let stop_at = AtomicU64::new(seeds.end);
+    let fails = |seed: &u64| {
+        let run = Plan::new(Arc::clone(scenario), Seeds::from(*seed)).begin();
+        !run.finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(())).judgement.is_clean()
     };
     let threads = usize::try_from(seeds.end - seeds.start).unwrap_or(usize::MAX).min(jobs);
-    thread::scope(|scope| {
-        (1..threads).for_each(|_| {
-            scope.spawn(work);
+    let pending = seeds.take_while(|seed| *seed < stop_at.load(Ordering::Relaxed));
+    with_threads(threads, || {
+        let failures = pending.par_bridge().filter(fails).inspect(|seed| {
+            stop_at.fetch_min(*seed, Ordering::Relaxed);
         });
-        work();
-    });
-    known()
+        failures.min()
+    })
 }
 
 /// Repeats a failing run with a collector attached, and writes its replay file and HTML report.

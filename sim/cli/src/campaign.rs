@@ -3,12 +3,14 @@
 use std::collections::BTreeMap;
 use std::num::NonZero;
 use std::ops::{ControlFlow, Range};
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
+use faultline_record::threads::with_threads;
 use faultline_scenario::Scenario;
 use faultline_scenario::schedule::Schedule;
 use faultline_types::observation::Observed;
+use rayon::prelude::*;
 
 use super::sign_of_life::SignOfLife;
 pub(super) use super::signal::interruptible;
@@ -54,24 +56,13 @@ impl Work {
     /// Calls `task` with every number in `numbers` and returns the results by number. After an interrupt, no new task
     /// starts, so some results are missing.
     pub(super) fn map<T: Send>(&self, numbers: Range<u64>, task: impl Fn(u64) -> T + Sync) -> BTreeMap<u64, T> {
-        let next = AtomicU64::new(numbers.start);
-        let done: Mutex<BTreeMap<u64, T>> = Mutex::new(BTreeMap::new());
-        std::thread::scope(|scope| {
-            for _ in 0..self.jobs {
-                scope.spawn(|| {
-                    while !self.is_interrupted() {
-                        let number = next.fetch_add(1, Ordering::Relaxed);
-                        if number >= numbers.end {
-                            break;
-                        }
-                        let result = task(number);
-                        done.lock().unwrap_or_else(PoisonError::into_inner).insert(number, result);
-                        self.progress.one_more();
-                    }
-                });
-            }
-        });
-        done.into_inner().unwrap_or_else(PoisonError::into_inner)
+        let run = |number| {
+            let result = task(number);
+            self.progress.one_more();
+            (number, result)
+        };
+        // `par_bridge` hands the numbers out in order, so an interrupt leaves results without gaps.
+        with_threads(self.jobs, || numbers.take_while(|_| !self.is_interrupted()).par_bridge().map(run).collect())
     }
 
     /// Calls `print` without garbling the progress line.

@@ -6,15 +6,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Mutex, PoisonError};
 
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::time::Instant;
+use rayon::prelude::*;
 
 use super::{Budget, Target, Watcher};
 use crate::record::BrokenLaw;
 use crate::subject::Subject;
+use crate::threads::with_threads;
 
 /// The budget is used up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -133,49 +134,26 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
 
     /// Returns how many of these seeds make the scenario fail. These runs do not count against the budget.
     pub(super) fn with_seeds(&self, scenario: &Scenario, seeds: &[Seeds]) -> usize {
-        let next = AtomicUsize::new(0);
-        let hits = AtomicUsize::new(0);
-        std::thread::scope(|scope| {
-            for _ in 0..self.budget.jobs.clamp(1, seeds.len().max(1)) {
-                scope.spawn(|| {
-                    while let Some(seeds) = seeds.get(next.fetch_add(1, Ordering::Relaxed)) {
-                        let known = self.run(scenario, *seeds, Instant::MAX, &|| self.budget.is_over());
-                        let broke = matches!(known, Some(Known::Breaks(_)));
-                        hits.fetch_add(usize::from(broke), Ordering::Relaxed);
-                    }
-                });
-            }
-        });
-        hits.into_inner()
+        let violates = |seeds: &&Seeds| {
+            matches!(self.run(scenario, **seeds, Instant::MAX, &|| self.budget.is_over()), Some(Known::Breaks(_)))
+        };
+        with_threads(self.budget.jobs.min(seeds.len()), || seeds.par_iter().filter(violates).count())
     }
 
     /// Tries candidates until all before the first success have been tried.
     fn try_all(&self, candidates: &[Scenario]) -> BTreeMap<usize, Tried> {
-        let next = AtomicUsize::new(0);
         let best = AtomicUsize::new(usize::MAX);
-        let done: Mutex<BTreeMap<usize, Tried>> = Mutex::new(BTreeMap::new());
-        let work = || {
-            loop {
-                let index = next.fetch_add(1, Ordering::Relaxed);
-                let beaten = || best.load(Ordering::Relaxed) < index || self.budget.is_over();
-                let Some(candidate) = candidates.get(index).filter(|_| !beaten()) else { return };
-                let Some(tried) = self.try_one(candidate, &beaten) else { return };
-                if tried.broken.is_some() {
-                    best.fetch_min(index, Ordering::Relaxed);
-                }
-                done.lock().unwrap_or_else(PoisonError::into_inner).insert(index, tried);
+        let beaten = |index: usize| best.load(Ordering::Relaxed) < index || self.budget.is_over();
+        let attempt = |(index, candidate): (usize, &Scenario)| {
+            let tried = self.try_one(candidate, &|| beaten(index))?;
+            if tried.broken.is_some() {
+                best.fetch_min(index, Ordering::Relaxed);
             }
+            Some((index, tried))
         };
-        match self.budget.jobs.min(candidates.len()) {
-            0 => {}
-            1 => work(),
-            jobs => std::thread::scope(|scope| {
-                for _ in 0..jobs {
-                    scope.spawn(work);
-                }
-            }),
-        }
-        done.into_inner().unwrap_or_else(PoisonError::into_inner)
+        // `par_bridge` hands the candidates out in order, which keeps speculative runs to a minimum.
+        let pending = candidates.iter().enumerate().take_while(|(index, _)| !beaten(*index));
+        with_threads(self.budget.jobs.min(candidates.len()), || pending.par_bridge().filter_map(attempt).collect())
     }
 
     /// Tries a candidate and its perturbed copies until one passes. Returns `None` if it was cancelled.

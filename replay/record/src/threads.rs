@@ -1,0 +1,14 @@
+//! Thread pools for independent runs.
+
+/// Calls `work` in a rayon pool of `threads` threads (at least one), which the parallel iterators in it then use.
+///
+/// Results never depend on the number of threads. If the system refuses that many, rayon's global pool is used instead.
+pub fn with_threads<T: Send>(threads: usize, work: impl FnOnce() -> T + Send) -> T {
+    match rayon::ThreadPoolBuilder::new().num_threads(threads.max(1)).build() {
+        Ok(pool) => pool.install(work),
+        Err(error) => {
+            tracing::warn!(threads, %error, "cannot start the threads; using one per core");
+            work()
+        }
+    }
+}
