@@ -120,6 +120,7 @@ pub fn containers_started(script: &str) -> (Vec<(usize, Vec<String>)>, usize) {
 /// # Errors
 /// The file as a whole cannot be read. Errors in individual lines are recorded in their steps.
 pub fn read(tool: Tool, text: &str, given: &Given) -> Result<Experiment, Problem> {
+    tracing::debug!(?tool, bytes = text.len(), "reading an experiment");
     let text = &*document::as_meant(text);
     match tool {
         Tool::Shell => {

@@ -58,6 +58,9 @@ pub fn clusters(files: &Files<'_>, beside: Beside<'_>, answers: &Answers) -> Res
         Ok(imported) => return Ok(imported),
         Err(errors) => errors,
     };
+    for error in &errors {
+        tracing::debug!(file = error.file, line = error.line, "the first attempt failed");
+    }
     // Interpreting scripts and tasks involves guesses. If it yields no valid cluster, their literal properties still
     // may.
     let has_steps = !files.deployments.is_empty()
@@ -77,6 +80,14 @@ pub fn clusters(files: &Files<'_>, beside: Beside<'_>, answers: &Answers) -> Res
 
 /// Like `clusters`. Scripts and tasks are interpreted only if `follows` is set.
 fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool) -> Result<Imported, Vec<ImportError>> {
+    tracing::debug!(
+        brokers = files.brokers.len(),
+        ensembles = files.ensembles.len(),
+        descriptions = files.descriptions.len(),
+        deployments = files.deployments.len(),
+        runs_scripts = follows,
+        "importing files"
+    );
     let mut findings = Findings::default();
     // Text copied from a Markdown page may still have its code fence.
     let descriptions: Vec<(&str, Cow<'_, str>)> =

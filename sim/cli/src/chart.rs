@@ -138,6 +138,7 @@ fn fill_in<'a>(chart: &Path, values: impl Iterator<Item = &'a PathBuf>) -> Resul
     words.extend(release(chart));
     words.push(chart.display().to_string());
     words.extend(values.flat_map(|path| ["--values".to_owned(), path.display().to_string()]));
+    tracing::debug!(args = ?words, "running helm");
     let output = match Command::new("helm").args(&words).arg("--skip-tests").output() {
         Ok(output) => output,
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),

@@ -331,7 +331,9 @@ impl Files {
             self.variables.get_or_insert_default().extend([&text, "\n"]);
             return Ok(());
         }
-        let list = match import::kind(&name, &text) {
+        let kind = import::kind(&name, &text);
+        tracing::debug!(file = name, ?kind, "classified an input file");
+        let list = match kind {
             Some(Kind::Broker) => &mut self.brokers,
             Some(Kind::Ensemble) => &mut self.ensemble,
             Some(Kind::Description) => &mut self.descriptions,
@@ -399,6 +401,11 @@ impl Files {
             descriptions: &borrowed(&self.descriptions),
             mirror_makers: &borrowed(&self.mirror_makers),
             deployments: &borrowed(&self.deployments),
+        };
+        let beside = |path: &str| {
+            let text = beside(path);
+            tracing::debug!(path, found = text.is_some(), "looked up a referenced file");
+            text
         };
         import::clusters(&files, &beside, answers).map(Some).map_err(|errors| input::list(&errors))
     }

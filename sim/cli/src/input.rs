@@ -125,6 +125,7 @@ fn text(path: &Path, decode: impl Fn(&[u8]) -> Result<String, EncodingError>) ->
     let bad = |why: &dyn Display| Failure::Input(format!("{}: {why}", path.display()));
     let bytes = if path == Path::new(STANDARD_INPUT) { standard_input() } else { std::fs::read(path) };
     let bytes = bytes.map_err(|error| bad(&error))?;
+    tracing::debug!(path = %path.display(), bytes = bytes.len(), "read a file");
     if faultline_record::file::is_replay(&bytes) {
         return Err(bad(&format!(
             "this is a replay file; run it with `{}`",

@@ -26,6 +26,7 @@ pub mod import;
 mod input;
 mod journal;
 mod laws;
+mod logging;
 pub mod odds;
 pub mod outcomes;
 mod output;
@@ -130,6 +131,7 @@ impl From<std::io::Error> for Failure {
 /// Parses the command line, runs the command, and reports errors on standard error.
 pub fn main() -> ExitCode {
     let cli = Cli::parse();
+    logging::init();
     let carried_out = std::panic::catch_unwind(|| match cli.command {
         None => {
             let mut cluster = ClusterArgs::default();

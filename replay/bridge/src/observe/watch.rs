@@ -82,6 +82,7 @@ impl Observers {
     pub fn open(&mut self, host: HostId, command: &mut Command, mut log: Option<File>) -> io::Result<()> {
         let piped = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut child = piped.spawn()?;
+        tracing::debug!(host = host.0, pid = child.id(), "started an observer");
         let missing = || io::Error::other("an observer has no pipes");
         let orders = child.stdin.take().ok_or_else(missing)?;
         let said = child.stdout.take().ok_or_else(missing)?;
@@ -91,6 +92,7 @@ impl Observers {
             None => Line::Entry(host, line),
         });
         self.listen(remarks, move |line| {
+            tracing::debug!(host = host.0, line, "observer stderr");
             // If writing the log fails, drop the log and continue the run.
             log = log.take().filter(|mut log| writeln!(log, "{line}").is_ok());
             Line::Remark(host, line)
@@ -159,6 +161,7 @@ impl Observers {
         let Some(observer) = self.all.iter_mut().find(|observer| observer.host == host) else {
             return Err(io::Error::other("that host has no observer"));
         };
+        tracing::trace!(host = host.0, what, "sending to an observer");
         let told = writeln!(observer.orders, "{what}").and_then(|()| observer.orders.flush());
         told.map_err(|_| io::Error::other(format!("an observer exited early{}", self.last_words(host))))
     }

@@ -44,6 +44,8 @@ pub(super) struct Answer {
 pub(super) struct Session {
     child: Child,
     orders: Option<ChildStdin>,
+    /// Index of the host, for the log.
+    number: usize,
 }
 
 impl Session {
@@ -54,16 +56,18 @@ impl Session {
         let mut orders = child.stdin.take().ok_or_else(|| io::Error::other("cannot open the shell's stdin"))?;
         let answers = child.stdout.take().ok_or_else(|| io::Error::other("cannot open the shell's stdout"))?;
         let errors = child.stderr.take().ok_or_else(|| io::Error::other("cannot open the shell's stderr"))?;
+        tracing::debug!(host = host.name, number, pid = child.id(), ssh = host.way.ssh, "started a shell");
         listen(number, errors, to.clone(), What::Remark, None);
         listen(number, answers, to.clone(), |line| answer(&line), Some(What::Gone));
         // A host that does not accept its script is reported as disconnected, with its output.
         let _ = write!(orders, "{script}\n{END}\n");
-        Ok(Self { child, orders: Some(orders) })
+        Ok(Self { child, orders: Some(orders), number })
     }
 
     /// Sends a command. A closed connection is reported by [`What::Gone`].
     pub(super) fn order(&mut self, order: &str) {
         if let Some(orders) = &mut self.orders {
+            tracing::debug!(number = self.number, order, "sending");
             let _ = writeln!(orders, "{order}").and_then(|()| orders.flush());
         }
     }
@@ -93,11 +97,13 @@ fn listen(
     thread::spawn(move || {
         for line in BufReader::new(from).split(b'\n').map_while(Result::ok) {
             let line = String::from_utf8_lossy(&line).trim_end().to_owned();
+            tracing::debug!(number = host, line, "received");
             if to.send(Said { host, what: what(line) }).is_err() {
                 return;
             }
         }
         if let Some(what) = last {
+            tracing::debug!(number = host, "the shell closed its output");
             // The receiver may already be gone.
             let _ = to.send(Said { host, what });
         }

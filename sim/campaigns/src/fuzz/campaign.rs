@@ -95,6 +95,7 @@ type Sender = mpsc::Sender<(CaseResult, Option<Box<Record>>)>;
 
 fn run_worlds<R: Runner>(swarm: &Swarm, runner: &R, work: &Work<'_>, sender: &Sender) {
     while let Some((world, seeds)) = work.next() {
+        tracing::debug!(configuration = world, "warming up");
         let scenario = Arc::new(swarm.world(world));
         let started = runner.start_up(&scenario, world, &mut |_: &Observed| {});
         for seed in seeds {

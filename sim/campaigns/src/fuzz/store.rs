@@ -103,6 +103,7 @@ impl Store {
         let begun_by = check_campaign(folder, spec)?;
         let store = Self { folder: folder.to_owned(), results, begun_by };
         let finished = store.read(&path)?;
+        tracing::debug!(directory = %folder.display(), finished = finished.len(), "opened a campaign");
         Ok((store, finished))
     }
 
@@ -111,6 +112,7 @@ impl Store {
         let text = fs::read(path).map_err(io_error(path))?;
         let complete = text.iter().rposition(|byte| *byte == b'\n').map_or(0, |newline| newline + 1);
         if complete < text.len() {
+            tracing::debug!(bytes = text.len() - complete, "truncating a partly written result");
             self.results.set_len(complete as u64).map_err(io_error(path))?;
         }
         let mut finished = BTreeMap::new();
@@ -141,6 +143,7 @@ impl Store {
         let path = self.folder.join(RESULTS);
         let mut line = serde_json::to_vec(result).map_err(io::Error::from).map_err(io_error(&path))?;
         line.push(b'\n');
+        tracing::debug!(seed = result.seed, failed = result.failure.is_some(), "storing a result");
         self.results.write_all(&line).map_err(io_error(&path))
     }
 
