@@ -164,3 +164,14 @@ fn an_unclean_election_behind_another_change_of_its_batch_is_permitted() {
     }
     assert!(permitted > 0, "no unclean election occurred");
 }
+
+/// A paused broker is fenced without any process starting or stopping, so only the metadata log shows the change.
+#[test]
+fn gauges_follow_the_metadata_log() {
+    let text = "name: paused\nbase: kraft-stretch-cluster\nphases: {faults: 40s}\n\
+                schedule: {faults: [{at: 2s, for: 30s, fault: pause, process: broker1}]}\n\
+                expect: {throughout: {under_replicated: 0, brokers: 4}}\n";
+    let scenario = replay::base::parse("paused.yaml".as_ref(), text).unwrap();
+    let complaints = complaints(&crate::run(&scenario, 1)).join("\n");
+    assert!(complaints.contains("under_replicated") && complaints.contains("brokers"), "{complaints}");
+}

@@ -432,6 +432,7 @@ fn changes_a_gauge(what: &Observation) -> bool {
             | Observation::ZkRole { .. }
             | Observation::ZkApply { .. }
             | Observation::ZkCommit { .. }
+            | Observation::MetadataCommitted { .. }
             | Observation::Up
             | Observation::Down { .. }
             | Observation::ControllersSeen { .. }
