@@ -3,8 +3,8 @@
 use std::path::Path;
 use std::process::Command;
 
-/// Source directories besides this crate's that affect runs.
-const CRATES: [&str; 3] = ["../models/src", "../scenarios/src", "../replay/src"];
+/// Sources outside this crate that affect the events of a run.
+const CRATES: [&str; 5] = ["../../models", "../../scenarios/core", "../../replay/analysis", "../engine", "../run"];
 
 fn main() {
     let version = env!("CARGO_PKG_VERSION");

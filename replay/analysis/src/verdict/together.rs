@@ -64,7 +64,7 @@ fn join(mut all: Judgement, other: Judgement) -> Judgement {
 }
 
 fn join_reports(all: &mut LawReport, other: LawReport) {
-    debug_assert_eq!(all.law, other.law, "every cluster reports all invariants in the same order");
+    assert_eq!(all.law, other.law, "every cluster reports all invariants in the same order");
     all.judged += other.judged;
     all.permitted += other.permitted;
     all.notes.extend(other.notes);

@@ -190,7 +190,7 @@ fn value_of(values: Vec<(&'static str, String)>, name: &str) -> String {
 /// Sets an option of the table to its own default.
 fn set(name: &str, default: &str, set: impl FnOnce(&str, &str) -> bool) {
     let taken = set(name, default);
-    debug_assert!(taken, "`{name}` refuses its own default `{default}`");
+    assert!(taken, "`{name}` refuses its own default `{default}`");
 }
 
 fn without(defects: Defects, gone: Defect) -> Defects {

@@ -172,6 +172,7 @@ impl<P: Process> Simulation<P> {
     }
 
     /// Returns the number of processes. Their ids start at 0.
+    #[doc(hidden)]
     pub fn process_count(&self) -> usize {
         self.slots.len()
     }

@@ -73,7 +73,7 @@ pub(crate) fn wheel(now: Instant, after: Span) -> Span {
     let fits = |level: &u32| jiffies < 63 << (LEVEL_SHIFT * level) || *level + 1 == LEVELS;
     let level = (0..LEVELS).find(fits).unwrap_or(LEVELS - 1);
     let shift = LEVEL_SHIFT * level;
-    debug_assert!(shift < u64::BITS - LEVEL_BITS, "nine levels fit in a word");
+    assert!(shift < u64::BITS - LEVEL_BITS, "nine levels fit in a word");
     let fires = ((expires + (1 << shift)) >> shift) << shift;
     Span::from_ns((fires - INITIAL_JIFFIES) * tick - now.as_ns())
 }

@@ -186,7 +186,7 @@ impl Recorder {
 
     fn finish(mut self) -> Story {
         self.story.recovered = self.well_since.is_some();
-        debug_assert!(!self.kills || self.story.roles.iter().any(|(.., role)| *role == Role::Down));
+        assert!(!self.kills || self.story.roles.iter().any(|(.., role)| *role == Role::Down));
         for client in self.clients.into_values() {
             let (side, session) = client.finish(&self.committed, self.story.recovered);
             self.story.sessions.insert(side, session);

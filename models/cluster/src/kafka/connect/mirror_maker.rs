@@ -245,6 +245,7 @@ impl MirrorMaker {
     }
 
     /// Returns whether any of its tasks is mirroring.
+    #[doc(hidden)]
     pub fn is_at_work(&self) -> bool {
         self.tasks.values().any(|task| task.failed.is_none() && task.stops_by.is_none())
     }
