@@ -1,6 +1,7 @@
 //! `sim import` on deployments: the topology that it builds, and what it reports.
 
 mod samples;
+mod saved;
 mod sites;
 mod terraform;
 mod unread;
