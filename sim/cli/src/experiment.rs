@@ -274,7 +274,7 @@ pub(super) fn place(name: &str, file: &File, cluster: &ClusterArgs, others: &[St
         remarks.extend(told);
     }
     let import = command(["import", &file.name]);
-    let imported = replay::story::many(taken as u64, "line");
+    let imported = faultline_analysis::story::many(taken as u64, "line");
     differences.push(format!("{}: {imported} imported exactly; `{import}` lists each line", file.name));
     let mut scenario = placed.scenario;
     name.clone_into(&mut scenario.name);
