@@ -12,6 +12,8 @@ pub(super) struct Source<'a> {
     lines: Vec<&'a str>,
     pub steps: Vec<Step>,
     pub hits: Vec<Hit>,
+    /// Whether the caller knows when objects are deleted, so that a missing `duration` needs no warning.
+    pub tracks_deletion: bool,
 }
 
 /// All documents of a file.
@@ -102,7 +104,7 @@ pub(super) fn filled(text: &str, given: &Given) -> String {
 
 impl<'a> Source<'a> {
     pub(super) fn new(text: &'a str) -> Self {
-        Self { lines: text.lines().collect(), steps: Vec::new(), hits: Vec::new() }
+        Self { lines: text.lines().collect(), steps: Vec::new(), hits: Vec::new(), tracks_deletion: false }
     }
 
     /// Whether a value stands in quotes: a number that does not is no text for a strict reader.

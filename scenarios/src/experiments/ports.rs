@@ -22,6 +22,19 @@ pub(super) fn known(port: u16) -> Option<(Port, bool)> {
 /// # Errors
 /// None of them is a port of the cluster.
 pub(super) fn read(text: &str, list: &mut Vec<Port>) -> Result<Option<String>, String> {
+    parse(text, list).map_err(|(Error::Malformed(text) | Error::Unused(text))| text)
+}
+
+/// The reason why a list of ports is rejected, with its message.
+pub(super) enum Error {
+    /// An entry is not a port number.
+    Malformed(String),
+    /// No simulated server listens on any of the ports.
+    Unused(String),
+}
+
+/// Like [`read`], with a typed error.
+pub(super) fn parse(text: &str, list: &mut Vec<Port>) -> Result<Option<String>, Error> {
     let (mut different, mut any) = (None, false);
     for part in text.split(',').map(str::trim).filter(|part| !part.is_empty()) {
         let (first, last) = part.split_once([':', '-']).unwrap_or((part, part));
@@ -31,7 +44,7 @@ pub(super) fn read(text: &str, list: &mut Vec<Port>) -> Result<Option<String>, S
             text => text.parse::<u16>().ok(),
         };
         let (Some(first), Some(last)) = (number(first), number(if last.is_empty() { "65535" } else { last })) else {
-            return Err(format!("`{part}` is no port; expected a number up to 65535"));
+            return Err(Error::Malformed(format!("`{part}` is no port; expected a number up to 65535")));
         };
         if first == last {
             let Some((port, same)) = known(first) else { continue };
@@ -50,7 +63,7 @@ pub(super) fn read(text: &str, list: &mut Vec<Port>) -> Result<Option<String>, S
     }
     list.sort_unstable();
     list.dedup();
-    if any { Ok(different) } else { Err(format!("nobody in a Kafka cluster listens on port {text}")) }
+    if any { Ok(different) } else { Err(Error::Unused(format!("nobody in a Kafka cluster listens on port {text}"))) }
 }
 
 /// Ports on which the accepting end listens, for packets both ways.

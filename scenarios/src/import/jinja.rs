@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 use minijinja::value::{Enumerator, Object, ObjectRepr, Rest, ValueKind};
 use minijinja::{Environment, Error, ErrorKind, State, UndefinedBehavior, Value};
 
-use super::setup::{Dialect, Pattern, modules};
+use super::setup::{Dialect, Pattern, Skipped, modules};
 use super::several::File;
 use super::{Beside, project};
 
@@ -70,7 +70,7 @@ pub(super) fn environment() -> Environment<'static> {
     environment.add_filter("format", formatted);
     environment.add_filter("regex_replace", regex_replace);
     environment.add_filter("regex_search", |text: &Value, written: &str| -> Result<String, Error> {
-        Ok(pattern(text, written)?.expand(&text.to_string(), "\\0").unwrap_or_default())
+        Ok(pattern(text, written)?.expand(&text.to_string(), "\\0").map_err(too_expensive)?.unwrap_or_default())
     });
     environment.add_function("growing", || Value::from_object(Growing::default()));
     environment.set_unknown_method_callback(|state, value, method, args| {
@@ -124,7 +124,12 @@ fn formatted(text: &str, args: Rest<Value>) -> Result<String, Error> {
 fn regex_replace(text: &Value, written: &str, with: Option<&str>) -> Result<String, Error> {
     let with = modules::groups(&with.unwrap_or_default().replace("\\\\", "\\"));
     let plain = text.to_string();
-    Ok(pattern(text, written)?.replace(&plain, &with, true).unwrap_or(plain))
+    Ok(pattern(text, written)?.replace(&plain, &with, true).map_err(too_expensive)?.unwrap_or(plain))
+}
+
+/// Converts the backtracking limit of a regular expression into the error for a template that is too expensive.
+fn too_expensive(_: Skipped) -> Error {
+    Error::from(ErrorKind::OutOfFuel)
 }
 
 /// The pattern that a filter is given, if both it and the text are known.

@@ -1,67 +1,110 @@
-//! Conditions, as far as the script says what they compare.
+//! The `test`, `[` and `[[` commands, in three-valued logic.
 
-/// Whether a test holds; `None` where nobody knows before the script runs.
-pub(crate) fn holds(words: &[String]) -> Option<bool> {
-    let words: Vec<&str> =
-        words.iter().map(String::as_str).filter(|word| !matches!(*word, "[" | "]" | "[[" | "]]")).collect();
-    if let Some(at) = words.iter().position(|word| matches!(*word, "-o" | "||")) {
-        let owned = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect::<Vec<_>>();
-        return Some(holds(&owned(&words[..at]))? || holds(&owned(&words[at + 1..]))?);
+use super::lex::Part;
+use super::{Interpreter, MAX_NESTING, Status, arithmetic, expand, glob, is_known};
+
+/// Returns whether a command name starts a test.
+pub(crate) fn is_test(name: &str) -> bool {
+    matches!(name, "[" | "[[" | "test")
+}
+
+/// Returns `a || b` if `or`, or else `a && b`. One known operand may decide the result.
+pub(crate) fn combine(a: Status, b: Status, or: bool) -> Status {
+    if a == Some(or) || b == Some(or) { Some(or) } else { a.and(b) }
+}
+
+/// Expands the words of a test. They are not split, so an empty value remains an operand even without quotes.
+pub(crate) fn operands(shell: &mut impl Interpreter, words: &[&[Part]]) -> Vec<String> {
+    let mut operands: Vec<String> = Vec::new();
+    for word in words {
+        let is_pattern = operands.first().is_some_and(|name| name == "[[")
+            && operands.last().is_some_and(|operator| matches!(operator.as_str(), "=" | "==" | "!="));
+        operands.push(if is_pattern { expand::pattern(shell, word) } else { expand::text(shell, word) });
     }
-    let known = |word: &str| !word.contains('$');
-    match &words[..] {
-        ["true" | ":"] => Some(true),
-        ["false"] => Some(false),
-        ["!", rest @ ..] => {
-            let rest: Vec<String> = rest.iter().map(|word| (*word).to_owned()).collect();
-            holds(&rest).map(|holds| !holds)
+    operands
+}
+
+/// Evaluates a test from its [`operands`], which include the command name.
+pub(crate) fn holds(shell: &mut impl Interpreter, words: &[String]) -> Status {
+    let words: Vec<&str> = words.iter().map(String::as_str).collect();
+    let (name, words) = words.split_first()?;
+    // Redirections may follow.
+    let end = match *name {
+        "[" => words.iter().rposition(|word| *word == "]")?,
+        "[[" => words.iter().rposition(|word| *word == "]]")?,
+        "test" => words.iter().position(|word| *word == ">").unwrap_or(words.len()),
+        _ => return None,
+    };
+    Test { shell, is_extended: *name == "[[" }.expression(&words[..end], 0)
+}
+
+struct Test<'a, I> {
+    shell: &'a mut I,
+    /// Whether the command is `[[`.
+    is_extended: bool,
+}
+
+impl<I: Interpreter> Test<'_, I> {
+    fn expression(&mut self, words: &[&str], depth: usize) -> Status {
+        if depth > MAX_NESTING {
+            return None;
         }
-        ["-z", text] if known(text) => Some(text.is_empty()),
-        ["-z"] => Some(true),
-        ["-n", text] if known(text) => Some(!text.is_empty()),
-        ["-n"] => Some(false),
-        [a, operator, b] if known(a) && known(b) => {
-            let numbers = || Some((a.parse::<i64>().ok()?, b.parse::<i64>().ok()?));
-            match *operator {
-                "=" | "==" => Some(a == b),
-                "!=" => Some(a != b),
-                "-eq" => numbers().map(|(a, b)| a == b),
-                "-ne" => numbers().map(|(a, b)| a != b),
-                "-lt" => numbers().map(|(a, b)| a < b),
-                "-le" => numbers().map(|(a, b)| a <= b),
-                "-gt" => numbers().map(|(a, b)| a > b),
-                "-ge" => numbers().map(|(a, b)| a >= b),
-                _ => None,
+        let connectives = if self.is_extended { [("||", true), ("&&", false)] } else { [("-o", true), ("-a", false)] };
+        for (connective, or) in connectives {
+            let mut open = 0;
+            let at = words.iter().enumerate().position(|(at, word)| {
+                open += i32::from(*word == "(") - i32::from(*word == ")");
+                open == 0 && *word == connective && at > 0 && at + 1 < words.len()
+            });
+            if let Some(at) = at {
+                let left = self.expression(&words[..at], depth + 1);
+                return if left == Some(or) {
+                    left
+                } else {
+                    combine(left, self.expression(&words[at + 1..], depth + 1), or)
+                };
             }
         }
-        _ => None,
+        match *words {
+            [] => Some(false),
+            [text] => self.unary("-n", text),
+            [a, operator @ ("=" | "==" | "!="), b] => self.binary(a, operator, b),
+            ["!", ref rest @ ..] => self.expression(rest, depth + 1).map(|holds| !holds),
+            ["(", ref inner @ .., ")"] => self.expression(inner, depth + 1),
+            [operator, operand] => self.unary(operator, operand),
+            [a, operator, b] => self.binary(a, operator, b),
+            _ => None,
+        }
     }
-}
 
-/// Most rounds of one loop that are followed.
-pub(crate) const MAX_ROUNDS: usize = 10_000;
+    fn unary(&self, operator: &str, operand: &str) -> Status {
+        match operator {
+            "-z" | "-n" if is_known(operand) => Some(operand.is_empty() == (operator == "-z")),
+            _ => self.shell.unary_test(operator, operand),
+        }
+    }
 
-/// The values that a variable takes in `for ((i = 0; i < 5; i++))`.
-pub(crate) fn counted(head: &str, value: impl Fn(&str) -> Option<i64>) -> Option<(String, std::ops::Range<i64>)> {
-    let mut parts = head.split(';');
-    let (name, first) = parts.next()?.split_once('=')?;
-    let (name, condition) = (name.trim(), parts.next()?.trim().strip_prefix(name.trim())?.trim());
-    let (last, included) = match condition.strip_prefix("<=") {
-        Some(last) => (last, 1),
-        None => (condition.strip_prefix('<')?, 0),
-    };
-    let number = |text: &str| text.trim().parse().ok().or_else(|| value(text.trim().trim_start_matches('$')));
-    let (first, last) = (number(first)?, number(last)?.checked_add(included)?);
-    Some((name.to_owned(), first..last))
-}
-
-#[test]
-fn only_what_is_known_is_decided() {
-    let holds = |text: &str| holds(&text.split(' ').map(str::to_owned).collect::<Vec<_>>());
-    assert_eq!(
-        (holds("[ 3 -lt 5 ]"), holds("[ $1 = a ]"), holds("! false"), holds("[[ a != a ]]")),
-        (Some(true), None, Some(true), Some(false))
-    );
-    assert_eq!(counted("i=0; i<3; i++", |_| None), Some(("i".to_owned(), 0..3)));
-    assert_eq!(counted("i=1; i<=N; i++", |name| (name == "N").then_some(2)), Some(("i".to_owned(), 1..3)));
+    fn binary(&mut self, a: &str, operator: &str, b: &str) -> Status {
+        if !is_known(a) || !is_known(b) {
+            return None;
+        }
+        let is_extended = self.is_extended;
+        let mut number = |text: &str| match is_extended {
+            true => arithmetic::evaluate_expanded(self.shell, text),
+            false => text.trim().parse::<i64>().ok(),
+        };
+        let mut order = || Some(number(a)?.cmp(&number(b)?));
+        Some(match operator {
+            "=" | "==" | "!=" => (if is_extended { glob::matches(b, a) } else { a == b }) == (operator != "!="),
+            "<" if is_extended => a < b,
+            ">" if is_extended => a > b,
+            "-eq" => order()?.is_eq(),
+            "-ne" => order()?.is_ne(),
+            "-lt" => order()?.is_lt(),
+            "-le" => order()?.is_le(),
+            "-gt" => order()?.is_gt(),
+            "-ge" => order()?.is_ge(),
+            _ => return None,
+        })
+    }
 }

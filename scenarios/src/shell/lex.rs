@@ -33,6 +33,8 @@ pub(crate) enum Part {
     Command(String, bool),
     /// `$((1 + 2))`.
     Arithmetic(String),
+    /// The elements of `NAME=(a b)`. Only the parser produces this.
+    Array(Vec<Vec<Part>>),
 }
 
 /// What stops the reading: the line, and why.
@@ -54,12 +56,24 @@ pub(crate) fn tokens_with_files(text: &str, line: usize) -> Result<Vec<Token>, L
 }
 
 fn read(text: &str, line: usize, tells_files: bool) -> Result<Vec<Token>, LexError> {
-    let chars = text.chars().filter(|c| *c != '\r').collect();
-    let mut lexer = Lexer { chars, at: 0, line, tokens: Vec::new(), heredocs: Vec::new(), tells_files };
+    let mut lexer = Lexer { line, tells_files, ..Lexer::new(text) };
     lexer.run()?;
     Ok(lexer.tokens)
 }
 
+/// Reads a text in which only `$`, `` ` `` and `\` are special, as in a here-document.
+pub(super) fn template(text: &str) -> Result<Vec<Part>, LexError> {
+    let mut parts = Vec::new();
+    Lexer::new(text).quoted(1, None, &mut parts)?;
+    Ok(parts)
+}
+
+/// Reads the word inside `${name:-word}`, in which blanks and operators are ordinary characters.
+pub(super) fn operand(text: &str) -> Vec<Part> {
+    Lexer::new(text).parts(false).unwrap_or_else(|_| vec![Part::Text(text.to_owned(), true)])
+}
+
+#[derive(Default)]
 struct Lexer {
     chars: Vec<char>,
     at: usize,
@@ -68,9 +82,21 @@ struct Lexer {
     /// Words that end a text which begins with the next line, and the token that holds it.
     heredocs: Vec<(String, usize)>,
     tells_files: bool,
+    /// Whether the position is inside `[[ ... ]]`, where operators are words.
+    in_test: bool,
 }
 
 impl Lexer {
+    fn new(text: &str) -> Self {
+        Self { chars: text.chars().filter(|c| *c != '\r').collect(), ..Self::default() }
+    }
+
+    /// Returns the last token if it is an unquoted literal.
+    fn last_literal(&self) -> Option<&str> {
+        let Kind::Word(parts) = &self.tokens.last()?.kind else { return None };
+        super::command::literal(parts)
+    }
+
     fn peek(&self, ahead: usize) -> Option<char> {
         self.chars.get(self.at + ahead).copied()
     }
@@ -87,8 +113,22 @@ impl Lexer {
             if self.tokens.len() > MAX_TOKENS {
                 return Err((self.line, format!("more than {MAX_TOKENS} words")));
             }
+            match self.last_literal() {
+                Some("[[") => self.in_test = true,
+                Some("]]") => self.in_test = false,
+                _ => {}
+            }
             match c {
+                '\n' if self.in_test && matches!(self.last_literal(), Some("&&" | "||" | "[[")) => drop(self.next()),
+                '&' | '|' | '(' | ')' | '<' | '>'
+                    if self.in_test && placeholder::length(&self.chars[self.at..]).is_none() =>
+                {
+                    let length = if "&|".contains(c) && self.peek(1) == Some(c) { 2 } else { 1 };
+                    let text = (0..length).filter_map(|_| self.next()).collect();
+                    self.tokens.push(Token { line: self.line, kind: Kind::Word(vec![Part::Text(text, false)]) });
+                }
                 '\n' => {
+                    self.in_test = false;
                     let line = self.line;
                     self.next();
                     self.tokens.push(Token { line, kind: Kind::Operator(";") });
@@ -119,13 +159,14 @@ impl Lexer {
         let line = self.line;
         self.next();
         let inner = self.until_closed(line)?;
-        let sum = inner.trim_start_matches('(').trim_end_matches(')').to_owned();
+        let sum = inner.strip_prefix('(').and_then(|rest| rest.strip_suffix(')')).unwrap_or(&inner).to_owned();
         self.tokens.push(Token { line, kind: Kind::Word(vec![Part::Arithmetic(sum)]) });
         Ok(())
     }
 
     fn operator(&mut self) {
         let line = self.line;
+        self.in_test = false;
         let (first, second) = (self.next(), self.peek(0));
         let kind = match (first, second) {
             (Some(';'), Some(';')) => ";;",
@@ -241,6 +282,13 @@ impl Lexer {
     }
 
     fn word(&mut self) -> Result<(), LexError> {
+        let (line, parts) = (self.line, self.parts(true)?);
+        self.tokens.push(Token { line, kind: Kind::Word(parts) });
+        Ok(())
+    }
+
+    /// Reads up to the next blank or operator if `is_delimited`, or else to the end of the input.
+    fn parts(&mut self, is_delimited: bool) -> Result<Vec<Part>, LexError> {
         let line = self.line;
         let mut parts: Vec<Part> = Vec::new();
         let mut text = String::new();
@@ -266,7 +314,12 @@ impl Lexer {
                 '"' => {
                     flush(&mut text, &mut parts, false);
                     self.next();
-                    self.double_quoted(line, &mut parts)?;
+                    self.quoted(line, Some('"'), &mut parts)?;
+                }
+                '$' if self.peek(1) == Some('\'') => {
+                    flush(&mut text, &mut parts, false);
+                    self.at += 2;
+                    parts.push(Part::Text(self.ansi_quoted(line)?, true));
                 }
                 '$' => {
                     flush(&mut text, &mut parts, false);
@@ -280,7 +333,10 @@ impl Lexer {
                     self.next();
                     match self.next() {
                         Some('\n') | None => {}
-                        Some(c) => text.push(c),
+                        Some(c) => {
+                            flush(&mut text, &mut parts, false);
+                            parts.push(Part::Text(c.to_string(), true));
+                        }
                     }
                 }
                 '<' if placeholder::length(&self.chars[self.at..]).is_some() => {
@@ -288,7 +344,7 @@ impl Lexer {
                     text.extend(&self.chars[self.at..self.at + length]);
                     self.at += length;
                 }
-                c if c.is_whitespace() || ";&|<>()".contains(c) => break,
+                c if is_delimited && (c.is_whitespace() || ";&|<>()".contains(c)) => break,
                 c => {
                     self.next();
                     text.push(c);
@@ -296,25 +352,44 @@ impl Lexer {
             }
         }
         flush(&mut text, &mut parts, false);
-        self.tokens.push(Token { line, kind: Kind::Word(parts) });
-        Ok(())
+        Ok(parts)
     }
 
-    fn double_quoted(&mut self, line: usize, parts: &mut Vec<Part>) -> Result<(), LexError> {
+    /// Reads the rest of `$'...'`.
+    fn ansi_quoted(&mut self, line: usize) -> Result<String, LexError> {
+        let mut text = String::new();
+        loop {
+            match self.next() {
+                None => return Err((line, "a quote ' begins here and is never closed".to_owned())),
+                Some('\'') => return Ok(text),
+                Some('\\') => match self.next() {
+                    Some('n') => text.push('\n'),
+                    Some('t') => text.push('\t'),
+                    Some('r') => text.push('\r'),
+                    Some(c @ ('\\' | '\'' | '"')) => text.push(c),
+                    other => text.extend(['\\'].into_iter().chain(other)),
+                },
+                Some(c) => text.push(c),
+            }
+        }
+    }
+
+    /// Reads quoted text with expansions, up to `end`. `None` is the end of the input.
+    fn quoted(&mut self, line: usize, end: Option<char>, parts: &mut Vec<Part>) -> Result<(), LexError> {
         let mut text = String::new();
         loop {
             match self.peek(0) {
-                None => return Err((line, "a quote \" begins here and is never closed".to_owned())),
-                Some('"') => {
+                next if next == end => {
                     self.next();
                     parts.push(Part::Text(text, true));
                     return Ok(());
                 }
+                None => return Err((line, "a quote \" begins here and is never closed".to_owned())),
                 Some(c @ ('$' | '`')) => {
                     parts.push(Part::Text(std::mem::take(&mut text), true));
                     parts.push(if c == '$' { self.dollar(line, true)? } else { self.backquoted(line, true)? });
                 }
-                Some('\\') if self.peek(1).is_some_and(|c| "\"\\$`\n".contains(c)) => {
+                Some('\\') if self.peek(1).is_some_and(|c| Some(c) == end || "\\$`\n".contains(c)) => {
                     self.next();
                     text.extend(self.next().filter(|c| *c != '\n'));
                 }
@@ -338,7 +413,7 @@ impl Lexer {
     /// What a dollar sign begins.
     fn dollar(&mut self, line: usize, quoted: bool) -> Result<Part, LexError> {
         self.next();
-        let is_name = |c: char| c.is_ascii_alphanumeric() || c == '_';
+        let is_name = super::is_name_char;
         match self.peek(0) {
             Some('(') => {
                 self.next();

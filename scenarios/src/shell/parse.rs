@@ -1,5 +1,6 @@
 //! Lists of commands and what decides about them. Whatever is not closed ends with the script.
 
+use super::command::literal;
 use super::lex::{Kind, Part, Token, plain};
 
 /// Deepest nesting.
@@ -16,8 +17,10 @@ pub(crate) enum Node {
         second: Box<Self>,
         or: bool,
     },
-    /// In parentheses or braces.
+    /// `{ ...; }`.
     Group(Vec<Self>),
+    /// `( ... )`.
+    Subshell(Vec<Self>),
     /// With `&` behind it.
     Background(Box<Self>),
     For {
@@ -36,17 +39,46 @@ pub(crate) enum Node {
         body: Vec<Self>,
     },
     If {
-        arms: Vec<(Vec<Self>, Vec<Self>)>,
+        arms: Vec<IfArm>,
         otherwise: Vec<Self>,
     },
     Case {
         word: Vec<Part>,
-        arms: Vec<(Vec<Vec<Part>>, Vec<Self>)>,
+        arms: Vec<CaseArm>,
     },
     Function {
         name: String,
         body: Vec<Self>,
     },
+}
+
+/// The condition and the body of an `if` or `elif`.
+pub(crate) type IfArm = (Vec<Node>, Vec<Node>);
+/// The patterns and the body of an arm of `case`.
+pub(crate) type CaseArm = (Vec<Vec<Part>>, Vec<Node>);
+
+impl Node {
+    /// Returns whether this is `while true` or `for ((;;))`.
+    pub(crate) fn is_endless_loop(&self) -> bool {
+        match self {
+            Self::While { condition, until: false, .. } => {
+                matches!(&condition[..], [only] if matches!(only.literal(0), Some("true" | ":")))
+            }
+            Self::Count { head, .. } => head.split(';').nth(1).is_none_or(|condition| condition.trim().is_empty()),
+            _ => false,
+        }
+    }
+
+    /// Returns the word with index `at` of a pipeline's first command, if it is an unquoted literal.
+    pub(crate) fn literal(&self, at: usize) -> Option<&str> {
+        let Self::Pipeline(commands) = self else { return None };
+        literal(commands.first()?.words.get(at)?)
+    }
+}
+
+/// Returns the commands inside `body` if it is a single group or subshell, or else `body` itself.
+pub(crate) fn ungrouped(body: &[Node]) -> &[Node] {
+    if let [Node::Group(inner) | Node::Subshell(inner)] = body { inner } else { body }
 }
 
 /// One command.
@@ -141,7 +173,7 @@ impl Parser<'_> {
             self.at += 1;
             let body = self.list(&[])?;
             self.at += 1;
-            return Ok(Node::Group(body));
+            return Ok(Node::Subshell(body));
         }
         let Some(word) = self.word() else { return Ok(self.pipeline()) };
         match word.as_str() {
@@ -163,7 +195,7 @@ impl Parser<'_> {
                 self.at += 1;
                 self.function()
             }
-            _ if self.is_function() => self.function(),
+            _ if self.is_function() && !word.ends_with('=') => self.function(),
             _ => Ok(self.pipeline()),
         }
     }
@@ -254,34 +286,38 @@ impl Parser<'_> {
         }
     }
 
+    /// Parses a parenthesis in the middle of a command, as in an array assignment, and returns the words inside.
+    fn parenthesised(&mut self) -> Vec<Vec<Part>> {
+        let (mut words, mut depth) = (Vec::new(), 0);
+        while let Some(token) = self.tokens.get(self.at) {
+            self.at += 1;
+            match &token.kind {
+                Kind::Operator("(") => depth += 1,
+                Kind::Operator(")") if depth == 1 => break,
+                Kind::Operator(")") => depth -= 1,
+                Kind::Word(parts) => words.push(parts.clone()),
+                Kind::Operator(_) => {}
+            }
+        }
+        words
+    }
+
     fn pipeline(&mut self) -> Node {
         let mut commands = Vec::new();
         loop {
             let line = self.tokens.get(self.at).map_or(1, |token| token.line);
             let mut words = Vec::new();
-            while let Some(Token { kind: Kind::Word(parts), .. }) = self.tokens.get(self.at) {
-                words.push(parts.clone());
-                self.at += 1;
-            }
-            // A parenthesis in the middle of a command, as of an array.
-            if self.operator() == Some("(") {
-                let mut depth = 0;
-                while let Some(token) = self.tokens.get(self.at) {
-                    match &token.kind {
-                        Kind::Operator("(") => depth += 1,
-                        Kind::Operator(")") => depth -= 1,
-                        Kind::Word(parts) => {
-                            if let Some(last) = words.last_mut() {
-                                let blank = Part::Text(" ".to_owned(), true);
-                                last.extend([blank].into_iter().chain(parts.iter().cloned()));
-                            }
-                        }
-                        Kind::Operator(_) => {}
+            while let Some(token) = self.tokens.get(self.at) {
+                match &token.kind {
+                    Kind::Word(parts) => {
+                        words.push(parts.clone());
+                        self.at += 1;
                     }
-                    self.at += 1;
-                    if depth == 0 {
-                        break;
+                    Kind::Operator("(") => {
+                        let elements = self.parenthesised();
+                        words.last_mut().into_iter().for_each(|last| last.push(Part::Array(elements.clone())));
                     }
+                    Kind::Operator(_) => break,
                 }
             }
             commands.push(Simple { line, words });

@@ -216,7 +216,7 @@ fn chaos(source: &mut Source<'_>, kind: &str, spec: &Node, at: crate::yaml::node
         let place = spec.get("duration").map_or(at, |node| node.at);
         source.warn(place, format!("`duration` has no effect here: `{action}` happens once"));
     }
-    if deed.length.is_none() && duration.is_none() && when.limited(when.length).is_none() {
+    if deed.length.is_none() && duration.is_none() && when.limited(when.length).is_none() && !source.tracks_deletion {
         source.warn(at, "without `duration` it lasts until somebody deletes the object");
     }
     let length = deed.length.or(when.length).or(duration);

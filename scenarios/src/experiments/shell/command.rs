@@ -2,10 +2,10 @@
 
 use models::time::Span;
 
-use super::run::{Leave, is_name};
 use super::{Done, Refusal, Result, Shell, container, disk, iptables, kubectl, machine, nft, process, tc, tools};
 use crate::experiments::netem::variable;
 use crate::experiments::units::seconds;
+use crate::shell::{Interpreter, is_name};
 
 /// Commands by which a file is known as a script.
 pub(super) const KNOWN: &[&str] = &[
@@ -74,42 +74,12 @@ impl Shell {
                 self.wait_for_all();
                 Ok(Done::Aside)
             }
-            "exit" | "return" => {
-                self.ended = name == "exit" || self.depth == 0;
-                self.leaves = Some(Leave::Function).filter(|_| !self.ended);
-                Ok(Done::Aside)
-            }
-            "break" | "continue" => {
-                let leaves = if name == "break" { Leave::Loop } else { Leave::Round };
-                self.leaves = Some(leaves).filter(|_| self.loops > 0);
-                Ok(Done::Aside)
-            }
             "read" | "mapfile" | "readarray" => Ok(self.read(name, rest)),
             "trap" => {
                 let at_end = rest.iter().skip(1).any(|signal| matches!(signal.as_str(), "EXIT" | "0"));
                 if let (true, Some(text)) = (at_end, rest.first().filter(|text| !text.starts_with('-'))) {
                     self.at_exit = Some((line, text.clone()));
                 }
-                Ok(Done::Aside)
-            }
-            "export" | "local" | "readonly" | "declare" | "typeset" => {
-                if name != "export" && name != "readonly" && !rest.iter().any(|word| word == "-g") {
-                    let names = rest.iter().filter_map(|word| word.split('=').next()).filter(|name| is_name(name));
-                    names.for_each(|name| self.variables.make_local(name));
-                }
-                for (name, value) in rest.iter().filter_map(|word| word.split_once('=')) {
-                    self.variables.set(name, value.to_owned());
-                    self.ask(line, value);
-                }
-                Ok(Done::Aside)
-            }
-            "let" => {
-                self.count_up(&rest.join(" "));
-                Ok(Done::Aside)
-            }
-            "shift" => {
-                let count = rest.first().and_then(|n| n.parse().ok()).unwrap_or(1).min(self.variables.arguments.len());
-                self.variables.arguments.drain(..count);
                 Ok(Done::Aside)
             }
             "tc" => tc::run(self, line, rest),
@@ -157,7 +127,7 @@ impl Shell {
         while let Some(word) = words.get(at) {
             if with_value.contains(&word.as_str()) {
                 at += 2;
-            } else if word.starts_with('-') || word.split_once('=').is_some_and(|(name, _)| super::run::is_name(name)) {
+            } else if word.starts_with('-') || word.split_once('=').is_some_and(|(name, _)| is_name(name)) {
                 at += 1;
             } else {
                 break;
@@ -228,22 +198,6 @@ impl Shell {
         }
         self.timeline.wait(all);
         Ok(Done::Taken)
-    }
-
-    /// `i++`, `i += 1`, `i = i + 1`.
-    fn count_up(&mut self, text: &str) {
-        let name: String = text.trim().chars().take_while(|c| c.is_ascii_alphanumeric() || *c == '_').collect();
-        let rest = text.trim()[name.len()..].trim();
-        let sum = match (rest, rest.strip_prefix("+="), rest.strip_prefix("-="), rest.strip_prefix('=')) {
-            ("++", ..) => format!("{name}+1"),
-            ("--", ..) => format!("{name}-1"),
-            (_, Some(by), ..) => format!("{name}+{by}"),
-            (_, _, Some(by), _) => format!("{name}-{by}"),
-            (.., Some(sum)) => sum.to_owned(),
-            _ => return,
-        };
-        let value = self.variables.text(&[crate::shell::lex::Part::Arithmetic(sum)]);
-        self.variables.set(&name, value);
     }
 }
 

@@ -5,16 +5,17 @@ use models::time::Span;
 use super::Shell;
 use crate::experiments::step::{Remark, Severity, Step, Verdict};
 use crate::experiments::units::is_number;
-use crate::shell::parse::{Node, Simple};
+use crate::shell::parse::{Node, Simple, ungrouped};
+use crate::shell::run;
 
 impl Shell {
     /// Says so where a function answers the same whatever happens.
     pub(super) fn doubt(&mut self, name: &str) {
         let Some(body) = self.functions.get(name) else { return };
-        let inner = if let [Node::Group(inner)] = &body[..] { inner } else { body };
-        let [Node::Pipeline(commands)] = &inner[..] else { return };
+        let [Node::Pipeline(commands)] = ungrouped(body) else { return };
         let [Simple { line, words }] = &commands[..] else { return };
-        let (line, words) = (*line, self.words(words));
+        let (line, words) = (*line, words.clone());
+        let words = run::subshell(self, |shell| shell.fields(&words));
         if let [echo, answer] = &words[..]
             && echo == "echo"
             && (is_number(answer) || name.contains("check"))

@@ -1,6 +1,6 @@
 //! What a machine's packet filter does, whichever tool wrote its rules.
 
-use super::expand::Variables;
+use super::run::LimitLog;
 use crate::experiments::step::Whom;
 use crate::experiments::timeline::Effect;
 use crate::fault::{Fault, LostRoute, Mode, Ports, Route};
@@ -69,13 +69,13 @@ impl Filter {
     }
 
     /// What all rules together do on the machine `here`.
-    pub(super) fn effects(&self, here: &str, variables: &Variables) -> Vec<Effect> {
+    pub(super) fn effects(&self, here: &str, limits: &LimitLog) -> Vec<Effect> {
         let mut effects = Vec::new();
         for hook in ["INPUT", "OUTPUT", "FORWARD"] {
             let mut reading = Reading {
                 filter: self,
                 here,
-                variables,
+                limits,
                 hook,
                 effects: &mut effects,
                 spared: Vec::new(),
@@ -95,7 +95,7 @@ struct Reading<'a> {
     filter: &'a Filter,
     here: &'a str,
     /// Receives the limits that are reached.
-    variables: &'a Variables,
+    limits: &'a LimitLog,
     hook: &'a str,
     effects: &'a mut Vec<Effect>,
     /// What was accepted further up.
@@ -115,7 +115,7 @@ impl<'a> Reading<'a> {
             }
             if self.left == 0 {
                 return self
-                    .variables
+                    .limits
                     .give_up(format_args!("only the first {MAX_RULES} packet filter rules are followed"));
             }
             self.left -= 1;
@@ -127,7 +127,7 @@ impl<'a> Reading<'a> {
                 }
                 Verdict::Jump(chain) if depth < MAX_JUMPS => self.chain(chain, depth + 1),
                 Verdict::Jump(_) => {
-                    self.variables.give_up(format_args!("chains nested more than {MAX_JUMPS} deep are not followed"));
+                    self.limits.give_up(format_args!("chains nested more than {MAX_JUMPS} deep are not followed"));
                 }
                 verdict => {
                     self.hit(&rule.matches, verdict);

@@ -94,7 +94,7 @@ pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) 
     if name.starts_with("ip6") {
         shell.differs("the simulated network knows no IPv6: the rule counts for all packets");
     }
-    let effects = filter.effects(&shell.here, &shell.variables);
+    let effects = filter.effects(&shell.here, &shell.limits);
     shell.timeline.set(&state, effects, line);
     shell.filters.insert(state, filter);
     Ok(Done::Taken)
@@ -145,17 +145,17 @@ fn change(
                 let hint = like.map(|rule| {
                     format!("; the one of line {} is written otherwise, and `-D` wants the same words", rule.line)
                 });
-                shell.warn(format!(
-                    "there is nothing to delete: no such rule is in {chain}{}",
-                    hint.unwrap_or_default()
-                ));
+                shell.remark_on_state(
+                    Severity::Warning,
+                    format!("there is nothing to delete: no such rule is in {chain}{}", hint.unwrap_or_default()),
+                );
             }
         }
         return Ok(());
     }
     judge(shell, filter, what, &chain, &matches, &verdict);
     if filter.find(&chain, &text).is_some() && verdict != Verdict::Pass {
-        shell.warn("the same rule is there already: each `-D` removes one copy only".to_owned());
+        shell.remark_on_state(Severity::Warning, "the same rule is there already: each `-D` removes one copy only");
     }
     let rule = Rule { chain, text, matches, verdict, line };
     if what == What::Insert {
@@ -351,12 +351,12 @@ pub(super) fn peers(text: &str) -> Result<Vec<String>> {
 
 fn port(shell: &mut Shell, text: &str, list: &mut Vec<models::id::Port>) -> Result<()> {
     unknown(text)?;
-    match ports::read(text, list) {
+    match ports::parse(text, list) {
         Ok(different) => {
             different.into_iter().for_each(|text| shell.differs(text));
             Ok(())
         }
-        Err(text) if text.contains("no port") => Err(text.into()),
-        Err(text) => Err(Refusal::unmodelled(text)),
+        Err(ports::Error::Malformed(text)) => Err(text.into()),
+        Err(ports::Error::Unused(text)) => Err(Refusal::unmodelled(text)),
     }
 }

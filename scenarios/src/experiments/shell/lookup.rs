@@ -28,31 +28,6 @@ pub(super) fn value(commands: &str, files: &BTreeMap<String, String>) -> Option<
     if key.is_empty() { None } else { text.lines().find_map(of) }
 }
 
-/// `${NAME%s}` and its like: a value without its end or its beginning, or in other letters. `None` where `how` says something else.
-pub(super) fn cut(value: &str, how: &str) -> Option<String> {
-    match how {
-        ",," => return Some(value.to_lowercase()),
-        "^^" => return Some(value.to_uppercase()),
-        _ => {}
-    }
-    let end = how.starts_with('%');
-    let long = how.starts_with("%%") || how.starts_with("##");
-    let pattern = how.strip_prefix(['%', '#'])?.trim_start_matches(|c| long && (c == '%' || c == '#'));
-    let sign = if end { pattern.strip_suffix('*') } else { pattern.strip_prefix('*') };
-    if sign.unwrap_or(pattern).contains(['*', '?', '[', '$', '\\']) {
-        return None;
-    }
-    let kept = match sign {
-        Some(sign) => {
-            let parts = if end == long { value.split_once(sign) } else { value.rsplit_once(sign) };
-            parts.map(|(before, behind)| if end { before } else { behind })
-        }
-        None if end => value.strip_suffix(pattern),
-        None => value.strip_prefix(pattern),
-    };
-    Some(kept.unwrap_or(value).to_owned())
-}
-
 /// What `echo VALUE | sed s/s//` prints, and `| tr -d s`.
 pub(super) fn filtered(commands: &str) -> Option<String> {
     let (value, filter) = commands.strip_prefix("echo ")?.split_once('|')?;
@@ -80,23 +55,7 @@ pub(super) fn filtered(commands: &str) -> Option<String> {
 }
 
 #[test]
-fn values_are_cut_as_a_shell_cuts_them() {
-    let cut = |value: &str, how: &str| cut(value, how).unwrap_or_else(|| "?".to_owned());
-    for (value, how, expected) in [
-        ("300s", "%s", "300"),
-        ("300", "%s", "300"),
-        ("a.b.c", "%.*", "a.b"),
-        ("a.b.c", "%%.*", "a"),
-        ("a/b/c", "#*/", "b/c"),
-        ("a/b/c", "##*/", "c"),
-        ("pod/x", "#pod/", "x"),
-        ("Ab", ",,", "ab"),
-        ("Ab", ":-x", "?"),
-        ("Ab", "%[0-9]", "?"),
-        ("Ab", "", "?"),
-    ] {
-        assert_eq!(cut(value, how), expected, "${{{value}{how}}}");
-    }
+fn sed_and_tr_are_applied_to_plain_values() {
     let filtered = |text: &str| filtered(text).unwrap_or_else(|| "?".to_owned());
     for (text, expected) in [
         ("echo 300s | sed s/s//", "300"),

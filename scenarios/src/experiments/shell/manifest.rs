@@ -18,10 +18,10 @@ const MAX_WRITTEN: usize = 20_000;
 const OTHERS: &[&str] = &["litmuschaos.io", "chaosblade.io"];
 
 /// The text of the objects that a command names: what stands behind `<<`, a file that the script wrote, or one beside it.
-fn text(shell: &Shell, words: &[String]) -> Option<String> {
+fn text(shell: &mut Shell, words: &[String]) -> Option<String> {
     let file = || option(words, &["-f", "--filename"]);
+    let applied = behind(words, "<<").map(|text| shell.put_into(text));
     let beside = || shell.scripts.get(file()?.rsplit('/').next()?);
-    let applied = behind(words, "<<").map(|text| shell.variables.put_into(text));
     applied.or_else(|| shell.written.get(file()?).or_else(beside).cloned())
 }
 
@@ -34,7 +34,7 @@ pub(super) fn write(shell: &mut Shell, words: &[String]) {
             return shell
                 .warn(limits::reached(format_args!("`{file}` is longer than {MAX_WRITTEN} bytes and is not read")));
         }
-        let text = shell.variables.put_into(text);
+        let text = shell.put_into(text);
         shell.written.insert(file.to_owned(), text);
     }
 }
@@ -131,12 +131,11 @@ fn state(kind: &str, name: &str) -> String {
 /// What an object of Chaos Mesh does; whether it does anything.
 fn chaos(shell: &mut Shell, line: usize, text: &str, object: &Node, state: &str) -> Result<bool> {
     let mut source = Source::new(text);
+    source.tracks_deletion = true;
     chaos_mesh::object(&mut source, object);
     let mut refused = None;
     for step in source.steps {
-        // Who deletes it, the script says.
-        let remarks = step.remarks.into_iter().filter(|remark| !remark.text.starts_with("without `duration`"));
-        remarks.for_each(|remark| shell.remark(remark.severity, remark.text));
+        step.remarks.into_iter().for_each(|remark| shell.remark(remark.severity, remark.text));
         match step.verdict {
             Verdict::Refused(why) => refused = Some(why),
             Verdict::Differs(how) => shell.differs(how),

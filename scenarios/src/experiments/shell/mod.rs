@@ -29,13 +29,12 @@ use std::sync::Arc;
 
 use models::time::Span;
 
-use self::expand::Variables;
 use super::netem::severity_of;
 use super::step::{Experiment, HERE, Remark, Severity, Step, Verdict};
 use super::timeline::{MAX_HITS, Timeline};
 use super::{Given, Problem};
 use crate::shell::parse::{self, Node};
-use crate::shell::{lex, placeholder};
+use crate::shell::{Interpreter, State, lex, placeholder};
 
 /// What is said where something is undone with no time in between.
 const MEANWHILE: &str = "no time goes by before it: a minute is assumed";
@@ -44,7 +43,11 @@ const MEANWHILE: &str = "no time goes by before it: a minute is assumed";
 #[derive(Clone)]
 pub(super) struct Shell {
     timeline: Timeline,
-    variables: Variables,
+    state: State,
+    limits: run::LimitLog,
+    getters: expand::Getters,
+    /// Number of assignments so far, which identifies each random pick.
+    assignments: usize,
     functions: BTreeMap<String, Vec<Node>>,
     /// Other scripts by their names.
     scripts: Arc<BTreeMap<String, String>>,
@@ -73,16 +76,17 @@ pub(super) struct Shell {
     /// Commands read so far.
     count: usize,
     depth: usize,
-    ended: bool,
-    leaves: Option<run::Leave>,
+    /// Set if the current commands do not run and are only checked.
+    unreached: Option<run::Unreached>,
+    /// Whether a condition is being evaluated without running its programs.
+    is_probing: bool,
     /// Whether the function under way may have ended well already, as far as anybody knows.
     may_be_well: bool,
     /// The arguments of each `docker run` and `docker service create`, with its line.
     started: Vec<(usize, Vec<String>)>,
     /// Pods that the script made itself: what becomes of them is nothing to the cluster.
     own_pods: BTreeSet<String>,
-    /// How many loops stand around the command.
-    loops: usize,
+    progress: run::LoopProgress,
     /// How many faults there were when the innermost loop began, from its second round on.
     waits_since: Option<usize>,
 }
@@ -164,20 +168,23 @@ pub(super) fn read(text: &str, given: &Given) -> std::result::Result<Experiment,
 impl Shell {
     pub(super) fn new(given: &Given) -> Self {
         let scripts = Arc::new(given.scripts.clone());
-        let mut variables = Variables::with(Arc::clone(&scripts));
+        let mut state = State::default();
         for (name, value) in &given.values {
-            variables.set(name, value.clone());
+            state.variables.set_external(name, value.clone());
             if let Ok(number) = name.parse::<usize>()
                 && (1..=99).contains(&number)
             {
-                variables.called = true;
-                variables.arguments.resize(variables.arguments.len().max(number), String::new());
-                variables.arguments[number - 1].clone_from(value);
+                let arguments = state.arguments.get_or_insert_default();
+                arguments.resize(arguments.len().max(number), String::new());
+                arguments[number - 1].clone_from(value);
             }
         }
         Self {
             timeline: Timeline::default(),
-            variables,
+            state,
+            limits: run::LimitLog::default(),
+            getters: BTreeMap::new(),
+            assignments: 0,
             functions: BTreeMap::new(),
             scripts,
             written: BTreeMap::new(),
@@ -194,12 +201,12 @@ impl Shell {
             strikes: BTreeMap::new(),
             count: 0,
             depth: 0,
-            ended: false,
-            leaves: None,
+            unreached: None,
+            is_probing: false,
             may_be_well: false,
             started: Vec::new(),
             own_pods: BTreeSet::new(),
-            loops: 0,
+            progress: run::LoopProgress::default(),
             waits_since: None,
         }
     }
@@ -207,9 +214,9 @@ impl Shell {
     pub(super) fn finish(mut self) -> Experiment {
         let lasts = self.timeline.now;
         if let Some(line) = self.timeline.overflow {
-            self.variables.limits.reach(line, format_args!("only the first {MAX_HITS} faults are imported"));
+            self.limits.reached.reach(line, format_args!("only the first {MAX_HITS} faults are imported"));
         }
-        self.steps.extend(self.variables.limits.take().map(|(text, line)| Step::gave_up(line, text)));
+        self.steps.extend(self.limits.reached.take().map(|(text, line)| Step::gave_up(line, text)));
         let mut hits = self.timeline.finish();
         leader::settle(&mut hits);
         for (line, words) in draw::settle(&mut hits) {
@@ -222,6 +229,14 @@ impl Shell {
 
     fn remark(&mut self, severity: Severity, text: impl Into<String>) {
         self.remarks.push(Remark { severity, text: leader::plain(&text.into()) });
+    }
+
+    /// Adds a remark that depends on which rules or qdiscs exist. It is dropped for commands that do not run, since
+    /// the state on their branch is unknown.
+    fn remark_on_state(&mut self, severity: Severity, text: impl Into<String>) {
+        if self.unreached.is_none() {
+            self.remark(severity, text);
+        }
     }
 
     fn warn(&mut self, text: impl Into<String>) {
@@ -239,7 +254,7 @@ impl Shell {
     pub(super) fn told(&mut self, line: usize, words: &[String]) {
         let before = (std::mem::take(&mut self.remarks), std::mem::take(&mut self.differences));
         let place = self.steps.len();
-        self.variables.line = line;
+        self.limits.line = line;
         let told = super::shortened(&leader::plain(&draw::plain(&words.join(" "))));
         let outside = std::mem::replace(&mut self.timeline.words, told.clone());
         // Whoever asks for help does nothing.

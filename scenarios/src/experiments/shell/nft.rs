@@ -106,7 +106,7 @@ fn filter(shell: &mut Shell) -> &mut Filter {
 fn apply(shell: &mut Shell, line: usize) {
     let here = shell.here.clone();
     let state = format!("filter:{here}");
-    let effects = shell.filters.entry(state.clone()).or_default().effects(&here, &shell.variables);
+    let effects = shell.filters.entry(state.clone()).or_default().effects(&here, &shell.limits);
     shell.timeline.set(&state, effects, line);
 }
 

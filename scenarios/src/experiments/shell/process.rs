@@ -28,7 +28,7 @@ pub(super) fn owner(text: &str) -> Option<String> {
     let words: Vec<&str> = inner.split_whitespace().collect();
     // `$(container_of kafka1)`: a function that finds something of somebody.
     if let [function, name] = words[..]
-        && super::run::is_name(function)
+        && crate::shell::is_name(function)
         && function.contains('_')
         && OF_SOMEBODY.iter().any(|word| function.to_lowercase().contains(word))
     {

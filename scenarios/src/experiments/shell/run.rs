@@ -1,59 +1,255 @@
-//! The order in which commands run.
+//! Runs an experiment script on the shared evaluator, and chooses a path where a condition cannot be decided.
+//!
+//! Commands are assumed to succeed, guards that would end the script are assumed not to fire, and a condition that a
+//! loop waits for is assumed to become true. Branches that are not taken are still checked for mistakes.
 
 use models::time::Span;
 
-use super::Shell;
+use super::expand::{is_argument, picked};
 use super::options::is_all_arguments;
+use super::{Shell, draw};
 use crate::experiments::step::{NOT_REACHED, Step, Verdict};
 use crate::limits::Limits;
-use crate::shell::condition::{MAX_ROUNDS, counted, holds};
+use crate::shell::command::{self, Command, assigned_name};
 use crate::shell::lex::Part;
-use crate::shell::parse::{Node, Simple};
-use crate::shell::{lex, parse};
+use crate::shell::parse::{CaseArm, IfArm, Node, Simple, ungrouped};
+use crate::shell::{Interpreter, Jump, Limit, MAX_ITERATIONS, State, Status, Unknown};
+use crate::shell::{builtin, condition, is_name_char, lex, parse, run, variables};
 
-/// Most commands that are followed, loops included.
+/// Maximum number of commands that are evaluated, counting each loop iteration.
 const MAX_COMMANDS: usize = 50_000;
-/// Longest command whose answer is put into a variable.
+/// Maximum length of a command in `NAME=$(...)`, in bytes.
 const MAX_COMMAND: usize = 10_000;
-/// Deepest calls of functions and of scripts in scripts.
+/// Maximum depth of calls to functions and scripts.
 const MAX_DEPTH: usize = 20;
-/// How often a loop without an end goes round.
-const ROUNDS: usize = 10;
 
-/// What leaves the commands that are being followed before their end.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Leave {
-    /// `return`: the function, or the file that is read in.
-    Function,
-    /// `break`: the loop.
-    Loop,
-    /// `continue`: this round of it.
-    Round,
+/// The limits that a script has reached.
+#[derive(Clone, Debug, Default)]
+pub(super) struct LimitLog {
+    /// Line of the current command.
+    pub line: usize,
+    pub reached: Limits<usize>,
 }
 
-impl Shell {
-    pub(super) fn run_all(&mut self, nodes: &[Node]) {
-        for node in nodes {
-            if self.ended || self.leaves.is_some() {
-                return;
+impl LimitLog {
+    /// Records that the current command reached a limit.
+    pub(super) fn give_up(&self, what: impl std::fmt::Display) {
+        self.reached.reach(self.line, what);
+    }
+}
+
+/// The progress of the innermost loop.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct LoopProgress {
+    /// Number of faults when the loop started.
+    faults: usize,
+    iterations: usize,
+}
+
+/// The reason why commands are checked although they do not run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Unreached {
+    Branch,
+    UncalledFunction,
+}
+
+impl Unreached {
+    fn text(self) -> &'static str {
+        match self {
+            Self::Branch => NOT_REACHED,
+            Self::UncalledFunction => {
+                "nothing here calls the function in which it stands; `--set 1=...` gives arguments"
             }
-            self.run(node);
+        }
+    }
+}
+
+impl Interpreter for Shell {
+    const MAX_ELEMENTS: usize = MAX_ITERATIONS;
+    const ENDLESS_ITERATIONS: usize = 10;
+
+    fn state(&mut self) -> &mut State {
+        &mut self.state
+    }
+
+    fn report(&mut self, limit: Limit<'_>) {
+        self.limits.give_up(limit);
+    }
+
+    fn pipeline(&mut self, commands: &[Simple]) -> Status {
+        let mut expanded: Vec<Command> = commands.iter().map(|simple| command::expand(self, &simple.words)).collect();
+        let status = match (&expanded[..], commands) {
+            ([only], _) if self.is_probing => self.evaluate(only),
+            ([only], [simple]) => self.step(simple.line, only),
+            _ if self.is_probing => None,
+            _ => {
+                self.pipe(commands, &expanded);
+                None
+            }
+        };
+        // Only the first command can have a `!`, and it applies to the whole pipeline.
+        std::iter::from_fn(|| expanded.pop()).fold(status, |status, command| command.finish(self, status))
+    }
+
+    fn define(&mut self, name: &str, body: &[Node]) {
+        self.define_getter(name, body);
+        self.functions.insert(name.to_owned(), body.to_vec());
+    }
+
+    fn substitute(&mut self, command: &str) -> String {
+        self.output(command)
+    }
+
+    fn has_budget(&mut self) -> bool {
+        !self.is_enough()
+    }
+
+    fn run(&mut self, node: &Node) -> Status {
+        self.limits.line = first_line(std::slice::from_ref(node)).unwrap_or(self.limits.line);
+        match node {
+            Node::Background(inner) => {
+                let now = self.timeline.now;
+                run::node(self, node);
+                variables::set(self, "!", started(inner));
+                self.background = self.background.max(self.timeline.now);
+                self.timeline.now = now;
+                None
+            }
+            Node::While { condition, body, .. } if self.lacks_arguments(condition) => {
+                self.skip(body);
+                None
+            }
+            Node::For { name, words, body }
+                if self.state.arguments.is_none() && words.iter().any(|word| is_all_arguments(word)) =>
+            {
+                let words = words.iter().filter(|word| !is_all_arguments(word)).cloned().collect();
+                self.run_loop(&Node::For { name: name.clone(), words, body: body.clone() })
+            }
+            Node::For { .. } | Node::Count { .. } | Node::While { .. } => self.run_loop(node),
+            _ => run::node(self, node),
         }
     }
 
-    /// The `index`th round of a loop that began after `before` faults; whether there may be another one.
-    fn round(&mut self, body: &[Node], index: usize, before: usize) -> bool {
-        // A loop that has done nothing so far waits for something.
-        let waits = std::mem::replace(&mut self.waits_since, Some(before).filter(|_| index > 0));
-        self.loops += 1;
-        self.run_all(body);
-        self.loops -= 1;
-        self.waits_since = waits;
-        let left = self.leaves.take_if(|leaves| *leaves != Leave::Function);
-        !(self.is_enough() || left == Some(Leave::Loop) || self.leaves.is_some())
+    fn if_condition(&mut self, condition: &[Node]) -> Status {
+        if is_tests(condition) { self.probe(condition) } else { self.run_all(condition) }
     }
 
-    /// A script within the script, which begins at `line`.
+    fn loop_condition(&mut self, condition: &[Node]) -> Status {
+        self.probe(condition)
+    }
+
+    fn iterate(&mut self, of: &Node, body: &[Node], index: usize) -> Status {
+        let (start, count) = (self.timeline.now, self.count);
+        // A loop that has injected no fault in its first iteration is waiting for something.
+        let waits = std::mem::replace(&mut self.waits_since, (index > 0).then_some(self.progress.faults));
+        let status = self.run_all(body);
+        self.waits_since = waits;
+        self.progress.iterations = index + 1;
+        if self.count == count {
+            self.count_command();
+        }
+        if self.timeline.now != start {
+            return status;
+        }
+        if matches!(of, Node::While { condition, .. } if asks_clock(condition)) {
+            // A busy loop runs until its deadline, however many iterations that takes.
+            self.timeline.wait(Span::from_secs(1));
+        } else if of.is_endless_loop() && matches!(self.state.jump, None | Some(Jump::Continue(1))) {
+            self.state.jump = Some(Jump::Break(1));
+        }
+        status
+    }
+
+    fn skip(&mut self, body: &[Node]) {
+        self.look_at(body, self.unreached.unwrap_or(Unreached::Branch));
+    }
+
+    fn unknown(&self, what: Unknown<'_>) -> String {
+        match what {
+            // `${POD#pod/}` still refers to the same pod.
+            Unknown::Parameter { value: Some(value), .. } => value.to_owned(),
+            Unknown::Parameter { text, .. } if text.len() == 1 || text.chars().all(is_name_char) => format!("${text}"),
+            Unknown::Parameter { text, .. } => format!("${{{text}}}"),
+            Unknown::Arithmetic(text) => format!("$(({text}))"),
+        }
+    }
+
+    fn dynamic_variable(&self, name: &str) -> Option<String> {
+        (name == "SECONDS").then(|| self.elapsed_seconds().to_string())
+    }
+
+    fn stored(&mut self, value: String) -> String {
+        self.assignments += 1;
+        draw::numbered(value, self.assignments)
+    }
+
+    fn is_missing_argument(&self, value: &str) -> bool {
+        self.state.arguments.is_none() && is_argument(value)
+    }
+
+    fn unknown_element(&self, elements: &[String], index: Option<i64>) -> Option<String> {
+        picked(elements, index)
+    }
+
+    fn undecided_chain(&mut self, first: &Node, second: &Node, or: bool) -> Status {
+        let next = std::slice::from_ref(second);
+        let runs = if self.is_probing {
+            true
+        } else if self.without_arguments(std::slice::from_ref(first)) == Some(or) {
+            false
+        } else if !is_test(first) {
+            is_negated(first) == or
+        } else if self.is_waiting() && is_success(next) {
+            true
+        } else {
+            self.may_be_well |= is_success(next);
+            !leaves(next, self)
+        };
+        condition::combine(None, if runs { self.run(second) } else { None }, or)
+    }
+
+    fn assumes_arm(&mut self, arms: &[IfArm], otherwise: &[Node]) -> bool {
+        let Some(((condition, body), later)) = arms.split_first() else { return false };
+        let mut alternatives = later.iter().map(|(_, body)| &body[..]).chain([otherwise]);
+        let is_taken = if self.without_arguments(condition) == Some(false) {
+            false
+        } else if self.is_waiting() && is_success(body) {
+            true
+        } else if !is_tests(condition) {
+            !condition.last().is_some_and(is_negated) && !leaves(body, self)
+        } else if self.talks(body, 0) && alternatives.any(|body| self.strikes(body)) {
+            // Prefer a branch that injects a fault to one that only prints.
+            false
+        } else {
+            !leaves(body, self) && !breaks(body)
+        };
+        self.may_be_well |= !is_taken && is_success(body);
+        is_taken
+    }
+
+    fn undecided_case(&mut self, value: &str, arms: &[CaseArm]) -> Status {
+        let mut is_taken = false;
+        for (_, body) in arms {
+            self.may_be_well |= is_success(body);
+            if is_taken || leaves(body, self) {
+                self.skip(body);
+                continue;
+            }
+            is_taken = true;
+            self.run_all(body);
+            if super::leader::role(value).is_some() {
+                // The arms map a broker id to a name, so the variables that they set refer to the same role.
+                assigned(body).for_each(|name| variables::set(self, name, value.to_owned()));
+            }
+            // The arm is only a guess, so its `exit` does not end the script.
+            self.state.jump = None;
+        }
+        None
+    }
+}
+
+impl Shell {
+    /// Runs a nested script that starts at `line`.
     pub(super) fn run_text(&mut self, text: &str, line: usize) -> Result<(), String> {
         if self.depth >= MAX_DEPTH {
             return Err(format!("scripts call one another more than {MAX_DEPTH} deep"));
@@ -62,236 +258,108 @@ impl Shell {
         self.depth += 1;
         self.run_all(&nodes);
         self.depth -= 1;
-        // `exit` ends the inner one only.
-        (self.ended, self.leaves) = (false, None);
+        // `exit` ends only the nested script.
+        self.state.jump = None;
         Ok(())
     }
 
-    /// The end of the script, with what it promised to do then.
+    /// Runs the `EXIT` trap.
     pub(super) fn end(&mut self) {
         if let Some((line, text)) = self.at_exit.take() {
-            self.ended = false;
-            // A text that cannot be read was told where the trap was set.
+            self.state.jump = None;
+            // A trap that cannot be parsed is ignored.
             let _ = self.run_text(&text, line);
         }
     }
 
-    fn run(&mut self, node: &Node) {
-        self.variables.now = self.timeline.now;
-        self.variables.line = first_line(std::slice::from_ref(node)).unwrap_or(self.variables.line);
-        match node {
-            Node::Pipeline(commands) => self.pipeline(commands),
-            Node::Then { first, second, or } => {
-                self.run(first);
-                let went = self.outcome(std::slice::from_ref(first));
-                // Commands are taken to succeed; a test that nobody can decide guards what ends the script.
-                let goes_on = match went {
-                    Some(holds) => holds != *or,
-                    None if self.without_arguments(std::slice::from_ref(first)) == Some(*or) => false,
-                    // What is waited for comes.
-                    None if is_test(first)
-                        && self.waits_since == Some(self.timeline.count())
-                        && is_success(std::slice::from_ref(second)) =>
-                    {
-                        true
-                    }
-                    None if is_test(first) => {
-                        self.may_be_well |= is_success(std::slice::from_ref(second));
-                        !leaves(std::slice::from_ref(second), self)
-                    }
-                    None => is_negated(first) == *or,
-                };
-                if goes_on {
-                    self.run(second);
-                }
-            }
-            Node::Group(body) => self.run_all(body),
-            Node::Background(node) => {
-                let now = self.timeline.now;
-                self.run(node);
-                self.variables.set("!", started(node));
-                self.background = self.background.max(self.timeline.now);
-                self.timeline.now = now;
-            }
-            Node::For { name, words, body } => {
-                let is_given = |word: &&Vec<Part>| self.variables.called || !is_all_arguments(word);
-                let words = words.iter().filter(is_given);
-                let values: Vec<String> = words.flat_map(|word| self.variables.words(word)).collect();
-                let before = self.timeline.count();
-                for (index, value) in values.into_iter().enumerate() {
-                    self.variables.set(name, value);
-                    if !self.round(body, index, before) {
-                        break;
-                    }
-                }
-            }
-            Node::Count { head, body } => {
-                let value = |name: &str| self.variables.get(name)?.parse().ok();
-                let (name, values) = counted(head, value).unwrap_or_else(|| (String::new(), 0..1));
-                let before = self.timeline.count();
-                for (index, value) in values.enumerate() {
-                    if index == MAX_ROUNDS {
-                        self.variables.too_many_rounds();
-                        break;
-                    }
-                    self.variables.set(&name, value.to_string());
-                    if !self.round(body, index, before) {
-                        break;
-                    }
-                }
-            }
-            Node::While { condition, until, body } => self.rounds(condition, *until, body),
-            Node::If { arms, otherwise } => self.branch(arms, otherwise),
-            Node::Case { word, arms } => self.case(word, arms),
-            Node::Function { name, body } => {
-                self.variables.define(name, body);
-                self.functions.insert(name.clone(), body.clone());
+    fn run_loop(&mut self, node: &Node) -> Status {
+        let first = self.steps.len();
+        let outer =
+            std::mem::replace(&mut self.progress, LoopProgress { faults: self.timeline.count(), iterations: 0 });
+        let status = run::node(self, node);
+        let iterations = std::mem::replace(&mut self.progress, outer).iterations;
+        if node.is_endless_loop() && iterations == Self::ENDLESS_ITERATIONS {
+            for step in self.steps[first..].iter_mut().filter(|step| !step.words.starts_with("sleep")) {
+                step.differs(&format!("the loop has no end: it goes round {iterations} times here"));
             }
         }
+        status
     }
 
-    /// Whether one more call would exceed the depth limit. Records the limit if so.
+    /// Returns whether the innermost loop has repeated without injecting a fault.
+    fn is_waiting(&self) -> bool {
+        self.waits_since == Some(self.timeline.count())
+    }
+
+    /// Returns whether one more call would exceed the depth limit. Records the limit if so.
     fn is_too_deep(&self) -> bool {
         if self.depth >= MAX_DEPTH {
-            self.variables.give_up(format_args!("calls nested more than {MAX_DEPTH} deep are not followed"));
+            self.limits.give_up(format_args!("calls nested more than {MAX_DEPTH} deep are not followed"));
         }
         self.depth >= MAX_DEPTH
     }
 
+    fn has_exited(&self) -> bool {
+        self.state.jump == Some(Jump::Exit)
+    }
+
     fn is_enough(&self) -> bool {
-        self.ended || self.count >= MAX_COMMANDS
+        self.has_exited() || self.count >= MAX_COMMANDS
     }
 
-    fn rounds(&mut self, condition: &[Node], until: bool, body: &[Node]) {
-        if self.lacks_arguments(condition) {
-            return self.look_at(body);
+    /// Counts a command, and returns whether it may still run.
+    pub(super) fn count_command(&mut self) -> bool {
+        self.count += 1;
+        if self.count >= MAX_COMMANDS {
+            self.limits
+                .give_up(format_args!("stopped after {MAX_COMMANDS} commands; the rest of the script is not read"));
         }
-        let (mut round, faults, first) = (0, self.timeline.count(), self.steps.len());
-        let (by_clock, endless) = (asks_clock(condition), condition_is_constant(condition));
-        loop {
-            self.variables.now = self.timeline.now;
-            let goes_on = self.next_option(condition).or_else(|| self.outcome(condition)).map(|holds| holds != until);
-            let most = match goes_on {
-                Some(false) => break,
-                Some(true) if endless => ROUNDS,
-                Some(true) => MAX_ROUNDS,
-                // It waits for something that comes sooner or later.
-                None => 1,
-            };
-            let before = self.timeline.now;
-            let may_go_on = self.round(body, round, faults);
-            round += 1;
-            if by_clock && self.timeline.now == before {
-                // It goes round until time is over, however often.
-                self.timeline.wait(Span::from_secs(1));
-            }
-            if round >= most || !may_go_on || (endless && self.timeline.now == before) {
-                break;
-            }
-        }
-        if round == MAX_ROUNDS && self.outcome(condition) != Some(until) {
-            self.variables.too_many_rounds();
-        }
-        if endless && round == ROUNDS {
-            for step in self.steps[first..].iter_mut().filter(|step| !step.words.starts_with("sleep")) {
-                step.differs(&format!("the loop has no end: it goes round {ROUNDS} times here"));
-            }
-        }
+        !self.is_enough()
     }
 
-    /// Whether commands succeed, where it can be known.
-    fn outcome(&self, condition: &[Node]) -> Option<bool> {
-        if let [Node::Then { first, second, or }] = condition {
-            let both = [first, second].map(|node| self.outcome(std::slice::from_ref(node)));
-            // One that holds is enough for `||`, and one that does not for `&&`.
-            return if both.contains(&Some(*or)) { Some(*or) } else { both[0].and(both[1]) };
-        }
-        let [Node::Pipeline(commands)] = condition else { return None };
-        let [Simple { words, .. }] = &commands[..] else { return None };
-        if let [word] = &words[..]
-            && let [Part::Arithmetic(sum)] = &word[..]
-        {
-            return self.variables.holds(sum);
-        }
-        let words = self.filled(words);
-        match &words[..] {
+    /// Evaluates a condition without running its programs or functions.
+    fn probe(&mut self, condition: &[Node]) -> Status {
+        let outer = std::mem::replace(&mut self.is_probing, true);
+        let status = self.run_all(condition);
+        self.is_probing = outer;
+        status
+    }
+
+    /// Runs a command if it is built in, and returns its status if that is known.
+    fn evaluate(&mut self, command: &Command) -> Status {
+        match &command.words[..] {
             [declare, flag, name, ..] if declare == "declare" && matches!(flag.as_str(), "-f" | "-F") => {
                 Some(self.functions.contains_key(name))
             }
-            _ => holds(&words),
+            [name, arguments @ ..] if command.evaluated.is_none() => builtin::run(self, name, arguments)?,
+            _ => command.evaluated?,
         }
     }
 
-    /// Whether a test of the arguments holds if there are none, which is how a script is taken to run that goes without.
-    fn without_arguments(&self, condition: &[Node]) -> Option<bool> {
-        let [Node::Pipeline(commands)] = condition else { return None };
-        let [Simple { words, .. }] = &commands[..] else { return None };
-        let mut words = self.filled(words);
-        let is_argument = |word: &str| word.strip_prefix('$').is_some_and(|name| name.parse::<u8>().is_ok());
-        for at in 1..words.len() {
-            if words[at] == "$#" {
-                words[at] = "0".to_owned();
-            } else if is_argument(&words[at]) && matches!(words[at - 1].as_str(), "-n" | "-z") {
-                words[at].clear();
-            }
-        }
-        if self.variables.called { None } else { holds(&words) }
-    }
-
-    fn filled(&self, words: &[Vec<Part>]) -> Vec<String> {
-        // In a test an empty value counts as a word.
-        let mut filled = Vec::new();
-        for word in words {
-            let text = self.variables.text(word);
-            filled.push(text);
-        }
-        filled
-    }
-
-    fn branch(&mut self, arms: &[(Vec<Node>, Vec<Node>)], otherwise: &[Node]) {
-        let mut taken = false;
-        for (index, (condition, body)) in arms.iter().enumerate() {
-            if !is_tests(condition) {
-                self.run_all(condition);
-            }
-            let outcome = self.outcome(condition);
-            let goes = match outcome {
-                _ if taken => false,
-                Some(holds) => holds,
-                None if self.without_arguments(condition) == Some(false) => false,
-                // What is waited for comes.
-                None if self.waits_since == Some(self.timeline.count()) && is_success(body) => true,
-                // An experiment does not stop at saying that there is nothing to do.
-                None if is_tests(condition)
-                    && self.talks(body, 0)
-                    && arms[index + 1..]
-                        .iter()
-                        .map(|(_, body)| &body[..])
-                        .chain([otherwise])
-                        .any(|body| self.strikes(body)) =>
-                {
-                    false
+    /// Evaluates a test as if the script had no arguments, which is assumed if none are given.
+    fn without_arguments(&mut self, condition: &[Node]) -> Status {
+        let ([node @ Node::Pipeline(commands)], None) = (condition, &self.state.arguments) else { return None };
+        let ([Simple { words, .. }], true) = (&commands[..], is_test(node)) else { return None };
+        run::subshell(self, |shell| {
+            let mut test = command::expand(shell, words);
+            let words = &mut test.words;
+            for at in 1..words.len() {
+                if words[at] == "$#" {
+                    words[at] = "0".to_owned();
+                } else if is_argument(&words[at]) && matches!(words[at - 1].as_str(), "-n" | "-z") {
+                    words[at].clear();
                 }
-                // Commands are taken to succeed; what a test says nobody knows, and a loop goes on.
-                None if is_tests(condition) => !leaves(body, self) && !breaks(body),
-                None => !condition.last().is_some_and(is_negated) && !leaves(body, self),
-            };
-            if goes {
-                taken = true;
-                self.run_all(body);
-            } else {
-                self.may_be_well |= outcome.is_none() && is_success(body);
-                self.look_at(body);
             }
-        }
-        if taken { self.look_at(otherwise) } else { self.run_all(otherwise) }
+            let holds = condition::holds(shell, words);
+            test.finish(shell, holds)
+        })
     }
 
-    /// Whether commands only say something.
+    /// Returns whether commands only print.
     fn talks(&self, body: &[Node], depth: usize) -> bool {
         depth < 3
             && body.iter().all(|node| match node {
-                Node::Group(inner) => self.talks(inner, depth + 1),
+                Node::Group(inner) | Node::Subshell(inner) => self.talks(inner, depth + 1),
                 node => first_word(node).is_some_and(|word| {
                     matches!(word.as_str(), "echo" | "printf" | ":" | "true")
                         || self.functions.get(&word).is_some_and(|body| self.talks(body, depth + 1))
@@ -299,206 +367,101 @@ impl Shell {
             })
     }
 
-    /// Whether commands would do something to a cluster.
+    /// Returns whether commands would inject a fault.
     fn strikes(&mut self, body: &[Node]) -> bool {
         let Some(line) = first_line(body).filter(|_| self.depth < MAX_DEPTH && !self.is_enough()) else { return false };
         let place = (line, first_word(&body[0]));
         if let Some(known) = self.strikes.get(&place) {
             return *known;
         }
-        // A function that calls itself is asked once.
+        // A recursive function is examined once.
         self.strikes.insert(place.clone(), false);
-        let mut elsewhere = self.twin();
-        elsewhere.run_all(body);
-        let strikes = elsewhere.timeline.count() > self.timeline.count() && !elsewhere.ended;
-        (self.count, self.strikes) = (elsewhere.count, elsewhere.strikes);
+        let mut fork = self.fork(Unreached::Branch);
+        fork.run_all(body);
+        let strikes = fork.timeline.count() > self.timeline.count() && !fork.has_exited();
+        (self.count, self.strikes) = (fork.count, fork.strikes);
         self.strikes.insert(place, strikes);
         strikes
     }
 
-    fn case(&mut self, word: &[Part], arms: &[(Vec<Vec<Part>>, Vec<Node>)]) {
-        let value = self.variables.text(word);
-        let known = !value.contains('$');
-        let mut taken = false;
-        for (patterns, body) in arms {
-            let fits = patterns.iter().any(|pattern| {
-                let pattern = self.variables.text(pattern);
-                pattern == "*"
-                    || pattern == value
-                    || pattern.strip_suffix('*').is_some_and(|start| value.starts_with(start))
-            });
-            let goes = !taken && if known { fits } else { !leaves(body, self) };
-            self.may_be_well |= !known && is_success(body);
-            if goes {
-                taken = true;
-                self.run_all(body);
-                if !known && super::leader::role(&value).is_some() {
-                    // Whom each arm names, all of them together name by the number that was asked for.
-                    assigned(body).for_each(|name| self.variables.set(name, value.clone()));
-                }
-                // `exit` of an option's arm is no end of the script where nobody knows the option.
-                self.ended &= known;
-                self.leaves = self.leaves.filter(|_| known);
-            } else {
-                self.look_at(body);
-            }
-        }
-    }
-
-    /// Where nothing happens, functions that nobody calls say what could.
+    /// Checks the functions that were never called, if the script itself did nothing.
     pub(super) fn look_at_the_rest(&mut self) {
         if self.steps.iter().any(|step| step.verdict != Verdict::Aside && !step.words.starts_with("sleep")) {
             return;
         }
         let from = self.steps.len();
-        // The script may have ended for want of arguments.
-        (self.ended, self.leaves) = (false, None);
+        // The script may have exited because it lacks arguments.
+        self.state.jump = None;
         for body in self.functions.clone().into_values() {
-            self.look_at(&body);
+            self.look_at(&body, Unreached::UncalledFunction);
         }
-        let found = self.steps.split_off(from).into_iter().filter(|step| !step.words.starts_with("sleep"));
-        let uncalled = |step: Step| match step.verdict {
-            Verdict::Refused(why) if why.contains("`--set`") => {
-                let why = "nothing here calls the function in which it stands; `--set 1=...` gives arguments";
-                Step { verdict: Verdict::Refused(why.to_owned()), ..step }
-            }
-            _ => step,
-        };
-        self.steps.extend(found.map(uncalled));
+        let found = self.steps.split_off(from);
+        self.steps.extend(found.into_iter().filter(|step| !step.words.starts_with("sleep")));
     }
 
-    /// The same shell for commands that may not run here.
-    fn twin(&mut self) -> Self {
+    /// Returns a copy of the shell for commands that may not run.
+    fn fork(&mut self, reason: Unreached) -> Self {
         let steps = std::mem::take(&mut self.steps);
-        let mut twin = Self { depth: self.depth + 1, ..self.clone() };
-        // A limit in commands that do not run changes nothing.
-        twin.variables.limits = Limits::default();
+        let mut fork = Self { depth: self.depth + 1, unreached: Some(reason), ..self.clone() };
+        // A limit in commands that do not run has no effect on the result.
+        fork.limits.reached = Limits::default();
         self.steps = steps;
-        twin
+        fork
     }
 
-    /// Reads commands that do not run here: their mistakes are mistakes all the same.
-    fn look_at(&mut self, body: &[Node]) {
-        // Once is enough, however often a loop comes by.
+    /// Checks commands that do not run for mistakes.
+    fn look_at(&mut self, body: &[Node], reason: Unreached) {
+        // A branch inside a loop is checked only once.
         let is_new = first_line(body).is_some_and(|line| self.looked_at.insert(line));
         if !is_new || self.depth >= MAX_DEPTH || self.is_enough() {
             return;
         }
-        let mut elsewhere = self.twin();
-        elsewhere.run_all(body);
-        self.count = elsewhere.count;
-        self.own_pods.append(&mut elsewhere.own_pods);
-        self.looked_at = std::mem::take(&mut elsewhere.looked_at);
-        let unless = |verdict: Verdict| match verdict {
-            Verdict::Taken | Verdict::Differs(_) => Verdict::Refused(NOT_REACHED.to_owned()),
+        let mut fork = self.fork(reason);
+        fork.run_all(body);
+        self.count = fork.count;
+        self.own_pods.append(&mut fork.own_pods);
+        self.looked_at = std::mem::take(&mut fork.looked_at);
+        let skipped = |verdict: Verdict| match verdict {
+            Verdict::Taken | Verdict::Differs(_) => Verdict::Refused(reason.text().to_owned()),
             other => other,
         };
-        let says_more = |step: &Step| step.verdict != Verdict::Taken || !step.words.starts_with("sleep");
-        let steps = elsewhere.steps.into_iter().filter(says_more);
-        let steps = steps.map(|step| Step { verdict: unless(step.verdict), ..step });
-        // What is there or not depends on the branch that was taken.
-        let steps = steps.map(|mut step| {
-            step.remarks.retain(|remark| !remark.text.contains("there already") && !remark.text.contains("nothing to"));
-            step
-        });
-        self.steps.extend(steps);
+        let is_informative = |step: &Step| step.verdict != Verdict::Taken || !step.words.starts_with("sleep");
+        let steps = fork.steps.into_iter().filter(is_informative);
+        self.steps.extend(steps.map(|step| Step { verdict: skipped(step.verdict), ..step }));
     }
 
-    fn pipeline(&mut self, commands: &[Simple]) {
-        // `A | xargs B` is `B $(A)`; `A | tee FILE` is `A > FILE`.
-        let all: Vec<(usize, Vec<String>)> =
-            commands.iter().map(|simple| (simple.line, self.words(&simple.words))).collect();
-        let Some((line, last)) = all.last().cloned() else { return };
-        if all.len() > 1 {
-            let before = all[..all.len() - 1].iter().map(|(_, words)| words.join(" ")).collect::<Vec<_>>().join(" | ");
-            let last: Vec<String> = last.into_iter().skip_while(|word| word == "sudo").collect();
-            match last.first().map(String::as_str) {
-                Some("xargs") => {
-                    let command =
-                        last[1..].iter().skip_while(|word| word.starts_with('-') || word.parse::<u32>().is_ok());
-                    let mut words: Vec<String> = command.cloned().collect();
-                    match words.iter_mut().find(|word| word.contains("{}")) {
-                        Some(word) => *word = word.replace("{}", &format!("$({before})")),
-                        None => {
-                            let end = words.iter().position(|word| word == ">").unwrap_or(words.len());
-                            words.insert(end, format!("$({before})"));
-                        }
-                    }
-                    return self.step(line, &words);
-                }
-                Some("tee") => {
-                    let mut words = all[0].1.clone();
-                    words.extend([">".to_owned()].into_iter().chain(last.last().cloned()));
-                    return self.step(line, &words);
-                }
-                Some("sh" | "bash") if all[0].1.first().is_some_and(|word| word == "echo") => {
-                    let text = all[0].1[1..].join(" ");
-                    return self.step(line, &["sh".to_owned(), "-c".to_owned(), text]);
-                }
-                // `cat <<END | kubectl apply -f -`
-                Some(_) if last.iter().any(|word| word == "-") => {
-                    if let Some(text) = super::command::behind(&all[0].1, "<<") {
-                        let text = ["<<".to_owned(), text.to_owned()];
-                        return self.step(line, &last.into_iter().chain(text).collect::<Vec<_>>());
-                    }
-                }
-                _ => {}
+    /// Runs a pipeline of several commands, as a single command if it has a known form.
+    fn pipe(&mut self, commands: &[Simple], expanded: &[Command]) {
+        if let Some((simple, words)) = commands.last().zip(fused(expanded)) {
+            if self.count_command() {
+                self.dispatch(simple.line, &words);
             }
-        }
-        for (line, words) in &all {
-            self.step(*line, words);
-        }
-    }
-
-    pub(super) fn words(&self, words: &[Vec<Part>]) -> Vec<String> {
-        if let [parts] = words
-            && let [Part::Arithmetic(sum)] = &parts[..]
-        {
-            return vec!["let".to_owned(), sum.clone()];
-        }
-        // A value keeps its blanks.
-        let assigns = |word: &Vec<Part>| match word.first() {
-            Some(Part::Text(text, false)) => assignment(text).is_some(),
-            _ => false,
-        };
-        let declares = matches!(words.first().and_then(|word| word.first()), Some(Part::Text(text, _)) if matches!(text.as_str(), "export" | "local" | "readonly" | "declare" | "typeset"));
-        let mut filled = Vec::new();
-        for word in words {
-            let is_command = filled.iter().any(|word: &String| assignment(word).is_none());
-            if assigns(word) && (!is_command || declares) {
-                filled.push(self.variables.text(word));
-            } else {
-                filled.extend(self.variables.words(word));
-            }
-        }
-        filled
-    }
-
-    /// One command.
-    fn step(&mut self, line: usize, words: &[String]) {
-        self.count += 1;
-        if self.count >= MAX_COMMANDS {
-            self.variables
-                .give_up(format_args!("stopped after {MAX_COMMANDS} commands; the rest of the script is not read"));
-        }
-        if self.is_enough() {
             return;
         }
-        // `! command` does what the command does.
-        let words = if words.first().is_some_and(|word| word == "!") { &words[1..] } else { words };
-        let assigned = words.iter().take_while(|word| assignment(word).is_some()).count();
-        for (name, value, adds) in words[..assigned].iter().filter_map(|word| assignment(word)) {
-            let before = self.variables.get(name).filter(|_| adds).unwrap_or_default();
-            self.variables.set(name, format!("{before}{value}").trim_start().to_owned());
-            self.ask(line, value);
+        for (simple, command) in commands.iter().zip(expanded) {
+            self.step(simple.line, command);
         }
-        let words = &words[assigned..];
+    }
+
+    /// Runs one command.
+    fn step(&mut self, line: usize, command: &Command) -> Status {
+        self.count_command().then_some(())?;
+        command.substituted.iter().for_each(|value| self.ask(line, value));
+        let name = command.words.first();
+        if name.is_some() && self.may_be_well && self.depth > 0 && self.fails(&command.words) {
+            // The function is assumed to have succeeded before this point.
+            self.state.jump = Some(Jump::Return);
+            return None;
+        }
+        let is_function = name.is_some_and(|name| self.functions.contains_key(name));
+        let status = if is_function { None } else { self.evaluate(command) };
+        self.dispatch(line, &command.words);
+        status
+    }
+
+    /// Passes a command to the function or the handler of that name.
+    fn dispatch(&mut self, line: usize, words: &[String]) {
         let Some(name) = words.first() else { return };
-        if self.may_be_well && self.depth > 0 && self.fails(words) {
-            // All is taken to go well, so this was not reached.
-            self.leaves = Some(Leave::Function);
-            return;
-        }
         if let Some(body) = self.functions.get(name).cloned() {
             return self.call(&body, &words[1..]);
         }
@@ -506,26 +469,22 @@ impl Shell {
         self.told(line, words);
     }
 
-    /// Whether a command ends the script because something went wrong.
+    /// Returns whether a command exits or returns with an error.
     fn fails(&self, words: &[String]) -> bool {
-        let is_failure = |code: Option<&String>| code.is_some_and(|code| code != "0");
         match words[0].as_str() {
-            "exit" | "return" => is_failure(words.get(1)),
-            name => self.functions.get(name).is_some_and(|body| {
-                let inner = if let [Node::Group(inner)] = &body[..] { inner } else { body };
-                inner.last().is_some_and(|node| {
-                    first_word(node).as_deref() == Some("exit") && second_word(node).is_some_and(|code| code != "0")
-                })
+            "exit" | "return" => words.get(1).is_some_and(|code| code != "0"),
+            name => self.functions.get(name).and_then(|body| ungrouped(body).last()).is_some_and(|node| {
+                first_word(node).as_deref() == Some("exit") && second_word(node).is_some_and(|code| code != "0")
             }),
         }
     }
 
-    /// `UID=$(blade create ...)`: what is kept is the answer, what counts is the command.
-    pub(super) fn ask(&mut self, line: usize, value: &str) {
+    /// Runs the command in an assigned value such as `UID=$(blade create ...)`, for its effect.
+    fn ask(&mut self, line: usize, value: &str) {
         let Some(inner) = value.strip_prefix("$(").and_then(|value| value.strip_suffix(')')) else { return };
         if inner.len() > MAX_COMMAND {
             return self
-                .variables
+                .limits
                 .give_up(format_args!("a command of more than {MAX_COMMAND} bytes in `$(...)` is not read"));
         }
         self.doubt(inner);
@@ -538,61 +497,70 @@ impl Shell {
         }
     }
 
+    /// Calls a function or another script.
     pub(super) fn call(&mut self, body: &[Node], arguments: &[String]) {
         if self.is_too_deep() {
             return;
         }
         let arguments = arguments.iter().take_while(|word| !matches!(word.as_str(), ">" | "<<")).cloned().collect();
-        let before = (std::mem::replace(&mut self.variables.arguments, arguments), self.variables.called);
-        self.variables.called = true;
-        let outside = (std::mem::take(&mut self.loops), self.waits_since.take());
-        let may_be_well = std::mem::take(&mut self.may_be_well);
+        let outer = (self.waits_since.take(), std::mem::take(&mut self.may_be_well));
         self.depth += 1;
-        self.variables.enter();
-        self.run_all(body);
-        self.variables.leave();
+        run::call(self, Some(arguments), |shell| shell.run_all(body));
         self.depth -= 1;
-        ((self.loops, self.waits_since), self.leaves) = (outside, None);
-        self.may_be_well = may_be_well;
-        (self.variables.arguments, self.variables.called) = before;
+        (self.waits_since, self.may_be_well) = outer;
     }
 
-    /// The commands of a file that is read in.
+    /// Runs the commands of a sourced file.
     pub(super) fn run_deeper(&mut self, nodes: &[Node]) {
         if !self.is_too_deep() {
             self.depth += 1;
             self.run_all(nodes);
             self.depth -= 1;
-            self.leaves = None;
+            self.state.jump.take_if(|jump| *jump != Jump::Exit);
         }
     }
 
-    /// The end of everything in the background.
+    /// Waits for all background commands.
     pub(super) fn wait_for_all(&mut self) {
         self.timeline.now = self.timeline.now.max(std::mem::replace(&mut self.background, Span::ZERO));
     }
 }
 
-/// Whether a word is the name of a variable.
-pub(super) fn is_name(word: &str) -> bool {
-    word.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_')
-        && word.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
+/// Rewrites a pipeline as one command: `A | xargs B` as `B $(A)`, and `A | tee FILE` as `A > FILE`.
+fn fused(commands: &[Command]) -> Option<Vec<String>> {
+    let (last, before) = commands.split_last()?;
+    let first = &before.first()?.words;
+    let last: Vec<String> = last.words.iter().skip_while(|word| *word == "sudo").cloned().collect();
+    match last.first()?.as_str() {
+        "xargs" => {
+            let input = format!("$({})", before.iter().map(|it| it.words.join(" ")).collect::<Vec<_>>().join(" | "));
+            let command = last[1..].iter().skip_while(|word| word.starts_with('-') || word.parse::<u32>().is_ok());
+            let mut words: Vec<String> = command.cloned().collect();
+            match words.iter_mut().find(|word| word.contains("{}")) {
+                Some(word) => *word = word.replace("{}", &input),
+                None => words.insert(words.iter().position(|word| word == ">").unwrap_or(words.len()), input),
+            }
+            Some(words)
+        }
+        "tee" => Some(first.iter().cloned().chain([">".to_owned(), last.last()?.clone()]).collect()),
+        "sh" | "bash" if first.first().is_some_and(|word| word == "echo") => {
+            Some(vec!["sh".to_owned(), "-c".to_owned(), first[1..].join(" ")])
+        }
+        // `cat <<END | kubectl apply -f -`
+        _ if last.iter().any(|word| word == "-") => {
+            let text = super::command::behind(first, "<<")?;
+            Some(last.into_iter().chain(["<<".to_owned(), text.to_owned()]).collect())
+        }
+        _ => None,
+    }
 }
 
-/// `NAME=value`, and `NAME+=value`, which adds to it.
-fn assignment(word: &str) -> Option<(&str, &str, bool)> {
-    let (name, value) = word.split_once('=')?;
-    let plain = name.strip_suffix('+');
-    is_name(plain.unwrap_or(name)).then_some((plain.unwrap_or(name), value, plain.is_some()))
-}
-
-/// The variables that commands set which do nothing else.
+/// Returns the variables that plain assignments in `body` set.
 fn assigned(body: &[Node]) -> impl Iterator<Item = &str> {
     body.iter().filter_map(|node| {
         let Node::Pipeline(commands) = node else { return None };
         let [Simple { words, .. }] = &commands[..] else { return None };
-        let [word] = &words[..] else { return None };
-        if let Part::Text(text, _) = word.first()? { assignment(text).map(|(name, ..)| name) } else { None }
+        if let [word] = &words[..] { assigned_name(word) } else { None }
     })
 }
 
@@ -611,9 +579,11 @@ fn first_line(body: &[Node]) -> Option<usize> {
     match body.first()? {
         Node::Pipeline(commands) => commands.first().map(|command| command.line),
         Node::Then { first, .. } | Node::Background(first) => first_line(std::slice::from_ref(first)),
-        Node::Group(body) | Node::For { body, .. } | Node::Count { body, .. } | Node::Function { body, .. } => {
-            first_line(body)
-        }
+        Node::Group(body)
+        | Node::Subshell(body)
+        | Node::For { body, .. }
+        | Node::Count { body, .. }
+        | Node::Function { body, .. } => first_line(body),
         Node::While { condition, .. } => first_line(condition),
         Node::If { arms, .. } => first_line(&arms.first()?.0),
         Node::Case { arms, .. } => first_line(&arms.first()?.1),
@@ -636,7 +606,7 @@ fn word_at(node: &Node, at: usize) -> Option<String> {
 }
 
 fn is_test(node: &Node) -> bool {
-    let tests = |word: &str| matches!(word, "[" | "[[" | "test");
+    let tests = condition::is_test;
     first_word(node)
         .is_some_and(|word| tests(&word) || word == "!" && second_word(node).is_some_and(|word| tests(&word)))
 }
@@ -665,18 +635,13 @@ fn is_tests(nodes: &[Node]) -> bool {
     nodes.iter().all(is_test)
 }
 
-/// Whether a loop's condition never changes.
-fn condition_is_constant(condition: &[Node]) -> bool {
-    matches!(condition, [node] if first_word(node).is_some_and(|word| matches!(word.as_str(), "true" | ":")))
-}
-
 /// Whether a condition asks how late it is.
 fn asks_clock(condition: &[Node]) -> bool {
     let [Node::Pipeline(commands)] = condition else { return false };
     commands.iter().flat_map(|command| &command.words).flatten().any(|part| match part {
         Part::Command(text, _) | Part::Arithmetic(text) => text.contains("date") || text.contains("SECONDS"),
         Part::Variable { name, .. } => name == "SECONDS",
-        Part::Text(..) => false,
+        Part::Text(..) | Part::Array(_) => false,
     })
 }
 
@@ -686,14 +651,14 @@ fn leaves(body: &[Node], shell: &Shell) -> bool {
         first_word(node).is_some_and(|word| {
             matches!(word.as_str(), "exit" | "return" | "usage" | "die" | "help")
                 || word.contains("usage")
-                || shell.functions.get(&word).is_some_and(|body| {
-                    let inner = if let [Node::Group(inner)] = &body[..] { inner } else { body };
-                    inner.iter().any(|node| first_word(node).as_deref() == Some("exit"))
-                })
+                || shell
+                    .functions
+                    .get(&word)
+                    .is_some_and(|body| ungrouped(body).iter().any(|node| first_word(node).as_deref() == Some("exit")))
         })
     };
     let last = |node: &Node| match node {
-        Node::Group(inner) => inner.iter().any(ends),
+        Node::Group(inner) | Node::Subshell(inner) => inner.iter().any(ends),
         node => ends(node),
     };
     body.iter().any(last)

@@ -29,7 +29,7 @@ impl Shell {
         let nodes = nodes(&text, line).map_err(|(at, why)| format!("line {at} of `{file}`: {why}"))?;
         self.call(&nodes, arguments);
         // `exit` ends the other one only.
-        self.ended = false;
+        self.state.jump = None;
         Ok(Done::Aside)
     }
 

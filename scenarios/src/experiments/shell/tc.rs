@@ -139,7 +139,7 @@ fn discipline(shell: &mut Shell, device: &mut Device, line: usize, verb: &str, w
                 device.disciplines.remove(at);
                 device.filters.retain(|filter| parent != "gate" || !filter.incoming);
             }
-            None => shell.remark(
+            None => shell.remark_on_state(
                 Severity::Notice,
                 "there is nothing to delete here; tc ends with status 2, so let the script go on (`|| true`)",
             ),
@@ -149,14 +149,14 @@ fn discipline(shell: &mut Shell, device: &mut Device, line: usize, verb: &str, w
     match (verb, there) {
         ("add", Some(at)) => {
             let before = device.disciplines[at].line;
-            shell.remark(
+            shell.remark_on_state(
                 Severity::Error,
                 format!("a qdisc is there already, since line {before}: tc refuses this with `Exclusivity flag on, cannot modify`. Say `replace`, or delete the old one first"),
             );
             shell.differs("taken as if it were `replace`");
         }
         ("change", None) => {
-            shell.remark(Severity::Error, "there is nothing to change: say `add` or `replace`");
+            shell.remark_on_state(Severity::Error, "there is nothing to change: say `add` or `replace`");
             shell.differs("taken as if it were `add`");
         }
         _ => {}

@@ -645,3 +645,35 @@ docker stop kafka-ui
     assert!(told[3].starts_with("8: not taken: docker stop kafka-ui"), "{told:?}");
     assert!(placed.assumed.iter().any(|text| text.contains("`kafka-ui` is no server")), "{:?}", placed.assumed);
 }
+
+#[test]
+fn division_truncates_toward_zero() {
+    let text = "docker pause kafka1\nsleep $(( 10 + (0-7)/2 ))\ndocker unpause kafka1\n";
+    assert_eq!(schedule(text, &[]), ["0..7 pause broker1"]);
+}
+
+#[test]
+fn a_brace_range_may_descend() {
+    let text = "for i in {3..1}; do docker pause kafka$i; sleep 5; docker unpause kafka$i; done\n";
+    assert_eq!(schedule(text, &[]), ["0..5 pause broker3", "5..10 pause broker2", "10..15 pause broker1"]);
+}
+
+#[test]
+fn remarks_on_existing_rules_are_dropped_on_a_branch_that_is_not_taken() {
+    let text = |condition: &str| format!("if {condition}; then\niptables -D INPUT -s a -j DROP\nfi\n");
+    assert_ne!(said(&script(&text("true")), 2), "");
+    assert_eq!(said(&script(&text("false")), 2), "");
+}
+
+#[test]
+fn a_malformed_port_is_an_error_and_an_unused_one_is_not() {
+    let remarks = |port: &str| said(&script(&format!("iptables -A INPUT -p tcp --dport {port} -j DROP")), 1);
+    assert!(remarks("70000").starts_with("error: "));
+    assert_eq!(remarks("25"), "");
+}
+
+#[test]
+fn copying_the_output_of_a_command_does_not_run_it_again() {
+    let found = script("ID=$(docker restart kafka1)\nsleep 60\nCOPY=$ID\nALL+=(\"$ID\")\n");
+    assert_eq!(found.hits.len(), 1, "{found:?}");
+}

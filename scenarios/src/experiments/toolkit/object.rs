@@ -2,7 +2,7 @@
 
 use super::Reading;
 use crate::experiments::chaos_mesh;
-use crate::experiments::step::{Hit, Remark, Verdict};
+use crate::experiments::step::{Hit, Verdict};
 use crate::yaml::node::Node;
 
 impl Reading<'_> {
@@ -14,10 +14,8 @@ impl Reading<'_> {
         }
         match (function, arguments.get("resource")) {
             ("create_custom_object", Some(resource)) => {
+                self.source.tracks_deletion = true;
                 chaos_mesh::object(&mut self.source, resource);
-                // Whether somebody deletes it is for the rollbacks to say.
-                let is_left = |remark: &Remark| remark.text.contains("until somebody deletes the object");
-                self.source.steps.retain(|step| !step.remarks.iter().any(is_left));
                 let called = resource.get("metadata").and_then(|metadata| metadata.text("name")).unwrap_or_default();
                 for hit in std::mem::take(&mut self.source.hits) {
                     let hit = Hit { at: now + hit.at, until: hit.until.map(|until| now + until), ..hit };

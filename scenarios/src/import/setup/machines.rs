@@ -42,6 +42,8 @@ pub(in crate::import) struct Machines<'a> {
     /// The operator's files that were read.
     pub(in crate::import) taken: BTreeSet<String>,
     pub(in crate::import) remarks: Vec<Assumption>,
+    /// Whether a command changed a server's configuration file in a way that could not be evaluated.
+    pub(super) has_unknown_edit: bool,
     /// The condition that nobody can decide, within which things happen now.
     pub(in crate::import) guess: Option<Origin>,
     pub(in crate::import) kafka: Option<Named>,
@@ -59,6 +61,7 @@ impl<'a> Machines<'a> {
             beside,
             taken: BTreeSet::new(),
             remarks: Vec::new(),
+            has_unknown_edit: false,
             guess: None,
             kafka: None,
             zookeeper: None,
@@ -97,6 +100,7 @@ impl<'a> Machines<'a> {
     /// Says that something is done to a file of a server which is not done here.
     pub(in crate::import) fn not_followed(&mut self, origin: &Origin, what: &str, path: &str) {
         if is_configuration(path) && !paths::is_spare(path) {
+            self.has_unknown_edit = true;
             self.remark(
                 origin,
                 format!("{what} is not followed: `{}` may differ from the simulated settings", name(path)),

@@ -9,10 +9,12 @@ mod pattern;
 mod sed;
 pub(super) mod shell;
 mod shipped;
+#[cfg(test)]
+mod tests;
 mod text;
 
 pub(super) use machines::{Machines, Stored};
-pub(super) use pattern::{Dialect, Pattern};
+pub(super) use pattern::{Dialect, Pattern, Skipped};
 pub(super) use text::{Origin, Text};
 
 use super::listeners::Known;
@@ -40,8 +42,7 @@ pub(super) fn kind(file: &str, text: &str) -> Option<Kind> {
     let kinds = [Kind::Broker, Kind::Ensemble].into_iter().filter(|_| machines.is_changed() || is_installed);
     let known = kinds.into_iter().find(|kind| !machines.running(*kind).is_empty());
     // It may work on files that lie beside it.
-    let is_written = |remark: &super::Assumption| remark.text.contains("may have other settings");
-    known.or_else(|| machines.remarks.iter().any(is_written).then_some(Kind::Broker))
+    known.or(machines.has_unknown_edit.then_some(Kind::Broker))
 }
 
 /// Whether a script names an option that says who a node is.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::pattern::{Dialect, Pattern};
+use super::pattern::{Dialect, Pattern, Skipped};
 use super::{Machines, Origin, Text};
 
 /// Those that are followed.
@@ -31,22 +31,26 @@ impl Arguments {
         self.get(&["state"]) == Some("absent")
     }
 
-    /// The index of the last line that fits an argument, if that is given; `None` if its pattern is not known here.
-    fn last(&self, names: &[&str], text: &Text) -> Option<Option<usize>> {
-        let Some(pattern) = self.get(names) else { return Some(None) };
-        let pattern = Pattern::new(pattern, Dialect::Extended)?;
-        let mut fitting = (0..text.lines.len()).filter(|at| pattern.is_in(&text.lines[*at].text));
-        Some(if self.is_on("firstmatch") { fitting.next() } else { fitting.next_back() })
+    /// Returns the index of the first `true` if `firstmatch` is set, or else of the last one.
+    fn pick(&self, matches: &[bool]) -> Option<usize> {
+        let mut indexes = (0..matches.len()).filter(|at| matches[*at]);
+        if self.is_on("firstmatch") { indexes.next() } else { indexes.next_back() }
+    }
+
+    /// Returns the index of the line that the pattern in an argument selects, if the argument is given.
+    fn last(&self, names: &[&str], text: &Text) -> Result<Option<usize>, Skipped> {
+        let Some(pattern) = self.get(names) else { return Ok(None) };
+        Ok(self.pick(&python_pattern(pattern)?.matching_lines(text)?))
     }
 
     /// The text with more lines, where the arguments want them.
-    fn with(&self, old: &Text, more: &str, origin: &Origin) -> Option<Text> {
+    fn with(&self, old: &Text, more: &str, origin: &Origin) -> Result<Text, Skipped> {
         let after = self.last(&["insertafter"], old)?.map(|at| at + 1);
         let before =
             if self.get(&["insertbefore"]) == Some("BOF") { Some(0) } else { self.last(&["insertbefore"], old)? };
         let mut new = old.clone();
         new.insert(after.or(before).unwrap_or(old.lines.len()), Text::written(more, origin));
-        Some(new)
+        Ok(new)
     }
 }
 
@@ -66,6 +70,7 @@ pub(in crate::import) fn edit(
             "blockinfile" => block(arguments, &old, origin),
             _ => option(arguments, &old, origin),
         };
+        let new = new.inspect_err(|why| why.report_limit(machines, origin)).ok();
         match &new {
             None => machines.not_followed(origin, &format!("this `{module}`"), path),
             Some((_, false)) => machines.in_vain(origin, path, &old),
@@ -75,76 +80,78 @@ pub(in crate::import) fn edit(
     });
 }
 
-/// The new text, and whether the module found what it needs; `None` if it is not followed.
-type Edited = Option<(Text, bool)>;
+/// The new text, and whether the module found the line that it needs.
+type Edited = Result<(Text, bool), Skipped>;
+
+fn python_pattern(text: &str) -> Result<Pattern, Skipped> {
+    Pattern::new(text, Dialect::Extended).ok_or(Skipped::Unsupported)
+}
 
 fn line(arguments: &Arguments, old: &Text, origin: &Origin) -> Edited {
     let (line, part) = (arguments.get(&["line", "value"]), arguments.get(&["search_string"]));
-    let pattern = match arguments.get(&["regexp", "regex"]) {
-        Some(pattern) => Some(Pattern::new(pattern, Dialect::Extended)?),
-        None => None,
-    };
-    let fits = |text: &str| match (&pattern, part) {
-        (Some(pattern), _) => pattern.is_in(text),
-        (None, Some(part)) => text.contains(part),
-        (None, None) => Some(text) == line,
+    let pattern = arguments.get(&["regexp", "regex"]).map(python_pattern).transpose()?;
+    let matches = match &pattern {
+        Some(pattern) => pattern.matching_lines(old)?,
+        None => {
+            old.lines.iter().map(|it| part.map_or(Some(&*it.text) == line, |part| it.text.contains(part))).collect()
+        }
     };
     if arguments.removes() {
-        return Some((old.changed(origin, |_, text| fits(text).then(String::new)), true));
+        return Ok((old.changed(origin, |index, _| matches[index].then(String::new)), true));
     }
-    // A line of which not even the option is known.
-    let line = line.filter(|line| !line.starts_with("${"))?;
-    let mut fitting = (0..old.lines.len()).filter(|at| fits(&old.lines[*at].text));
-    let found = if arguments.is_on("firstmatch") { fitting.next() } else { fitting.next_back() };
+    // Not even the name of the property is known if the line starts with a placeholder.
+    let line = line.filter(|line| !line.starts_with("${")).ok_or(Skipped::Unsupported)?;
     let pattern = pattern.as_ref().filter(|_| arguments.is_on("backrefs"));
-    match found {
+    match arguments.pick(&matches) {
         Some(at) => {
-            let new = pattern.map_or(Some(line.to_owned()), |it| it.expand(&old.lines[at].text, &groups(line)))?;
-            Some((old.changed(origin, |index, _| (index == at).then(|| new.clone())), true))
+            let new = pattern.map_or(Ok(Some(line.to_owned())), |it| it.expand(&old.lines[at].text, &groups(line)))?;
+            Ok((old.changed(origin, |index, _| new.clone().filter(|_| index == at)), true))
         }
-        None if pattern.is_some() => Some((old.clone(), false)),
-        None if old.lines.iter().any(|known| known.text == line) => Some((old.clone(), true)),
-        None => Some((arguments.with(old, line, origin)?, true)),
+        None if pattern.is_some() => Ok((old.clone(), false)),
+        None if old.lines.iter().any(|known| known.text == line) => Ok((old.clone(), true)),
+        None => Ok((arguments.with(old, line, origin)?, true)),
     }
 }
 
 fn replaced(arguments: &Arguments, old: &Text, origin: &Origin) -> Edited {
-    let pattern = Pattern::new(arguments.get(&["regexp"])?.trim_end_matches("\\n"), Dialect::Extended)?;
+    let pattern = python_pattern(arguments.get(&["regexp"]).ok_or(Skipped::Unsupported)?.trim_end_matches("\\n"))?;
     let with = groups(arguments.get(&["replace"]).unwrap_or_default());
     let from = arguments.last(&["after"], old)?.unwrap_or(0);
     let to = arguments.last(&["before"], old)?.unwrap_or(old.lines.len());
     let mut found = false;
-    let new = old.changed(origin, |index, line| {
-        let new = pattern.replace(line, &with, true).filter(|_| (from..=to).contains(&index));
+    let new = old.try_changed(origin, |index, line| {
+        let new = pattern.replace(line, &with, true)?.filter(|_| (from..=to).contains(&index));
         found |= new.is_some();
-        new
-    });
-    Some((new, found))
+        Ok(new)
+    })?;
+    Ok((new, found))
 }
 
 fn block(arguments: &Arguments, old: &Text, origin: &Origin) -> Edited {
     let marker = arguments.get(&["marker"]).unwrap_or("# {mark} ANSIBLE MANAGED BLOCK");
     let [begin, end] = ["BEGIN", "END"].map(|mark| marker.replace("{mark}", mark));
     let block = arguments.get(&["block", "content"]).filter(|_| !arguments.removes()).unwrap_or_default();
-    let whole = Some(format!("{begin}\n{}\n{end}", block.trim_end())).filter(|_| !block.starts_with("${"))?;
+    let whole = Some(format!("{begin}\n{}\n{end}", block.trim_end()))
+        .filter(|_| !block.starts_with("${"))
+        .ok_or(Skipped::Unsupported)?;
     let at = |mark: &str| old.lines.iter().rposition(|line| line.text == mark && !mark.is_empty());
     // A block with the same marker takes the place of the one before.
     let Some((first, last)) = at(&begin).zip(at(&end)).filter(|(first, last)| first < last) else {
-        return Some((arguments.with(old, &whole, origin)?, true));
+        return Ok((arguments.with(old, &whole, origin)?, true));
     };
     let new =
         |index| (first..=last).contains(&index).then(|| if index == first { whole.clone() } else { String::new() });
-    Some((old.changed(origin, |index, _| new(index)), true))
+    Ok((old.changed(origin, |index, _| new(index)), true))
 }
 
 fn option(arguments: &Arguments, old: &Text, origin: &Origin) -> Edited {
-    let key = arguments.get(&["option"]).filter(|key| !key.starts_with("${"))?;
+    let key = arguments.get(&["option"]).filter(|key| !key.starts_with("${")).ok_or(Skipped::Unsupported)?;
     let is_its = |line: &str| line.split('=').next().is_some_and(|own| own.trim() == key);
     let mut new = old.changed(origin, |_, line| is_its(line).then(String::new));
     if !arguments.removes() {
-        new.append(Text::written(&format!("{key}={}", arguments.get(&["value"])?), origin));
+        new.append(Text::written(&format!("{key}={}", arguments.get(&["value"]).ok_or(Skipped::Unsupported)?), origin));
     }
-    Some((new, true))
+    Ok((new, true))
 }
 
 /// A replacement with `\1` for Python's `\g<1>`.

@@ -1,152 +1,105 @@
-//! Regular expressions as `sed`, `grep` and Python write them, matched against one line.
+//! Regular expressions in the syntax of `sed`, `grep` and Python, translated for `fancy-regex` and matched per line.
 
-use std::ops::Range;
+use fancy_regex::{Captures, Regex, RegexBuilder};
 
-/// Deepest nesting of groups.
-const MAX_DEPTH: usize = 16;
-/// Most steps that a pattern may be made of.
-const MAX_STEPS: usize = 1_000;
-/// Most steps that are tried on one line.
-const FUEL: usize = 200_000;
-/// Longest text that replacing may make.
+use super::{Machines, Origin, Text};
+
+/// Maximum number of backtracking steps in one search.
+const MAX_BACKTRACKS: usize = 200_000;
+/// Maximum size of a compiled pattern, in bytes.
+const MAX_COMPILED: usize = 1 << 20;
+/// Maximum length of a pattern and of the result of a replacement, in bytes.
 const MAX_LENGTH: usize = 20_000;
-/// Groups that a replacement can name: the whole, and `\1` to `\9`.
-const GROUPS: usize = 10;
+/// `\b`. Character classes are spelt out because the Unicode tables are not compiled in.
+const WORD_BOUNDARY: &str = "(?:(?<=[[:word:]])(?![[:word:]])|(?<![[:word:]])(?=[[:word:]]))";
 
-/// Whose way of writing it is.
+/// The syntax of a pattern.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::import) enum Dialect {
-    /// `sed` and `grep`: `(`, `{`, `|`, `+` and `?` need a `\` to mean something.
+    /// `sed` and `grep`: `(`, `{`, `|`, `+` and `?` are operators only after a `\`.
     Basic,
     /// `sed -E`, `grep -E` and Python.
     Extended,
 }
 
-/// A pattern, ready to be matched.
-#[derive(Clone, Debug)]
-pub(in crate::import) struct Pattern(Vec<Step>);
-
-/// Distances count from the step itself, so that steps can be put together as they are.
-#[derive(Clone, Debug)]
-enum Step {
-    /// One character within these ranges, or outside of them.
-    One(Vec<(char, char)>, bool),
-    /// Goes on at the first distance, and if that fails at the second.
-    Either(isize, isize),
-    Jump(isize),
-    /// Notes where a group begins or ends.
-    Mark(usize),
-    Begin,
-    End,
-    Boundary,
-    Around {
-        inner: Pattern,
-        behind: bool,
-        holds: bool,
-    },
+/// The reason why an edit or a search was not evaluated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::import) enum Skipped {
+    /// The pattern or the command is not supported.
+    Unsupported,
+    /// Matching exceeded [`MAX_BACKTRACKS`].
+    BacktrackLimit,
 }
 
-type Marks = [Option<usize>; 2 * GROUPS];
+impl Skipped {
+    /// Reports the backtracking limit, if that is the reason.
+    pub(super) fn report_limit(self, machines: &mut Machines<'_>, origin: &Origin) {
+        if self == Self::BacktrackLimit {
+            let what =
+                format!("a regular expression needs more than {MAX_BACKTRACKS} backtracking steps and is skipped");
+            machines.limit(origin, what);
+        }
+    }
+}
+
+/// Converts a matching error. A compiled pattern fails only by exhausting its backtracking steps or its stack.
+fn exhausted(_: fancy_regex::Error) -> Skipped {
+    Skipped::BacktrackLimit
+}
+
+/// A compiled pattern.
+#[derive(Clone, Debug)]
+pub(in crate::import) struct Pattern(Regex);
 
 impl Pattern {
-    /// `None` for what is no pattern, or none that is known here.
+    /// Compiles a pattern. Returns `None` if it is invalid or unsupported.
     pub(in crate::import) fn new(text: &str, dialect: Dialect) -> Option<Self> {
-        let mut reader = Reader { rest: text.strip_prefix("(?m)").unwrap_or(text), dialect, groups: 0 };
-        let steps = reader.choices(0)?;
-        reader.rest.is_empty().then_some(Self(steps))
+        let text = Some(text.strip_prefix("(?m)").unwrap_or(text)).filter(|text| text.len() <= MAX_LENGTH)?;
+        let mut builder = RegexBuilder::new(&translate(text, dialect)?);
+        builder.dot_matches_new_line(true).backtrack_limit(MAX_BACKTRACKS).delegate_size_limit(MAX_COMPILED);
+        builder.build().ok().map(Self)
     }
 
-    /// Whether it matches anywhere in the line.
-    pub(in crate::import) fn is_in(&self, line: &str) -> bool {
-        self.find(line, 0, &mut { FUEL }).is_some()
+    /// Returns whether the pattern matches anywhere in the line.
+    pub(in crate::import) fn is_in(&self, line: &str) -> Result<bool, Skipped> {
+        self.0.is_match(line).map_err(exhausted)
     }
 
-    /// The line with the first match replaced, or all of them; `None` if there is none. `\1` in `with` is a group, `\0` the whole.
-    pub(in crate::import) fn replace(&self, line: &str, with: &str, all: bool) -> Option<String> {
-        let (mut new, mut done, mut from, mut fuel) = (None::<String>, 0, 0, FUEL);
-        while let Some((found, marks)) = self.find(line, from, &mut fuel) {
-            let is_again = found.is_empty() && found.start == done && new.is_some();
+    /// Returns for each line whether the pattern matches.
+    pub(super) fn matching_lines(&self, text: &Text) -> Result<Vec<bool>, Skipped> {
+        text.lines.iter().map(|line| self.is_in(&line.text)).collect()
+    }
+
+    /// Replaces the first match, or `all` matches. Returns `None` if there is none. In `with`, `\1` is a group and
+    /// `\0` the whole match.
+    pub(in crate::import) fn replace(&self, line: &str, with: &str, all: bool) -> Result<Option<String>, Skipped> {
+        let (mut new, mut done) = (None::<String>, 0);
+        for captures in self.0.captures_iter(line) {
+            let captures = captures.map_err(exhausted)?;
+            let Some(found) = captures.get(0) else { continue };
             let new = new.get_or_insert_default();
-            if !is_again {
-                new.push_str(&line[done..found.start]);
-                new.push_str(&filled(with, line, &marks));
-                done = found.end;
-            }
-            from = found.end + usize::from(found.is_empty());
+            new.extend([&line[done..found.start()], &substitute(with, &captures)]);
+            done = found.end();
             if !all || new.len() > MAX_LENGTH {
                 break;
             }
         }
-        new.map(|new| new + &line[done..])
+        Ok(new.map(|new| new + &line[done..]))
     }
 
-    /// `with` alone, with the groups of the first match in it.
-    pub(in crate::import) fn expand(&self, line: &str, with: &str) -> Option<String> {
-        self.find(line, 0, &mut { FUEL }).map(|(_, marks)| filled(with, line, &marks))
-    }
-
-    fn find(&self, line: &str, from: usize, fuel: &mut usize) -> Option<(Range<usize>, Marks)> {
-        (from..=line.len()).filter(|at| line.is_char_boundary(*at)).find_map(|start| {
-            let (end, mut marks) = self.run(line, start, None, fuel)?;
-            (marks[0], marks[1]) = (Some(start), Some(end));
-            Some((start..end, marks))
-        })
-    }
-
-    /// Where a match from `start` on ends; at `until`, if that is given.
-    fn run(&self, line: &str, start: usize, until: Option<usize>, fuel: &mut usize) -> Option<(usize, Marks)> {
-        let mut open = vec![(0_usize, start, [None; 2 * GROUPS])];
-        // A choice that comes up again at the same place ends as it did before.
-        let mut tried = std::collections::BTreeSet::new();
-        while let Some((step, mut at, mut marks)) = open.pop() {
-            *fuel = fuel.checked_sub(1)?;
-            let (next, before) = (line[at..].chars().next(), line[..at].chars().next_back());
-            let is_word = |c: Option<char>| c.is_some_and(|c| c.is_alphanumeric() || c == '_');
-            let mut by = 1;
-            let goes_on = match self.0.get(step) {
-                None if until.is_none_or(|until| until == at) => return Some((at, marks)),
-                None => false,
-                Some(Step::One(ranges, within)) => next.is_some_and(|c| {
-                    at += c.len_utf8();
-                    ranges.iter().any(|(low, high)| (*low..=*high).contains(&c)) == *within
-                }),
-                Some(Step::Either(first, second)) => {
-                    let is_new = tried.insert((step, at));
-                    open.extend(is_new.then_some((step.saturating_add_signed(*second), at, marks)));
-                    by = *first;
-                    is_new
-                }
-                Some(Step::Jump(distance)) => {
-                    by = *distance;
-                    true
-                }
-                Some(Step::Mark(index)) => {
-                    marks.get_mut(*index).into_iter().for_each(|mark| *mark = Some(at));
-                    true
-                }
-                Some(Step::Begin) => before.is_none(),
-                Some(Step::End) => next.is_none(),
-                Some(Step::Boundary) => is_word(before) != is_word(next),
-                Some(Step::Around { inner, behind, holds }) => {
-                    let mut starts = (if *behind { 0 } else { at }..=at).filter(|from| line.is_char_boundary(*from));
-                    starts.any(|from| inner.run(line, from, behind.then_some(at), fuel).is_some()) == *holds
-                }
-            };
-            open.extend(goes_on.then_some((step.saturating_add_signed(by), at, marks)));
-        }
-        None
+    /// Returns `with`, filled with the groups of the first match.
+    pub(in crate::import) fn expand(&self, line: &str, with: &str) -> Result<Option<String>, Skipped> {
+        Ok(self.0.captures(line).map_err(exhausted)?.map(|captures| substitute(with, &captures)))
     }
 }
 
-/// A replacement with its groups, and with what `\n` and `\t` stand for.
-fn filled(with: &str, line: &str, marks: &Marks) -> String {
+/// Expands `\0` to `\9`, `\n` and `\t` in a replacement.
+fn substitute(with: &str, captures: &Captures<'_, str>) -> String {
     let (mut text, mut chars) = (String::new(), with.chars());
     while let Some(c) = chars.next().filter(|_| text.len() <= MAX_LENGTH) {
         match (c, if c == '\\' { chars.next() } else { None }) {
             (_, Some(digit @ '0'..='9')) => {
-                let group = 2 * (digit as usize - '0' as usize);
-                let range = marks[group].zip(marks[group + 1]);
-                text.push_str(range.and_then(|(begin, end)| line.get(begin..end)).unwrap_or_default());
+                text.extend(captures.get(digit as usize - '0' as usize).map(|it| it.as_str()))
             }
             (_, Some('n')) => text.push('\n'),
             (_, Some('t')) => text.push('\t'),
@@ -156,150 +109,105 @@ fn filled(with: &str, line: &str, marks: &Marks) -> String {
     text
 }
 
-struct Reader<'a> {
-    rest: &'a str,
-    dialect: Dialect,
-    groups: usize,
+/// The kind of the previous token, which decides whether `*` and `^` are operators.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Previous {
+    /// The start of the pattern, a group or an alternative.
+    Start,
+    Atom,
+    Quantifier,
+    Other,
 }
 
-impl Reader<'_> {
-    fn take(&mut self, text: &str) -> bool {
-        self.rest.strip_prefix(text).map(|rest| self.rest = rest).is_some()
-    }
-
-    fn next(&mut self) -> Option<char> {
-        let c = self.rest.chars().next()?;
-        self.rest = &self.rest[c.len_utf8()..];
-        Some(c)
-    }
-
-    /// A sign as this dialect writes it where it is more than a character.
-    fn sign(&self, sign: char) -> String {
-        if self.dialect == Dialect::Basic { format!("\\{sign}") } else { sign.to_string() }
-    }
-
-    fn is_at_end(&self) -> bool {
-        self.rest.is_empty() || ['|', ')'].into_iter().any(|sign| self.rest.starts_with(&self.sign(sign)))
-    }
-
-    fn choices(&mut self, depth: usize) -> Option<Vec<Step>> {
-        let mut steps = self.sequence(depth)?;
-        while self.take(&self.sign('|')) {
-            let other = self.sequence(depth)?;
-            steps.insert(0, Step::Either(1, steps.len() as isize + 2));
-            steps.push(Step::Jump(other.len() as isize + 1));
-            steps.extend(other);
-            (steps.len() <= MAX_STEPS).then_some(())?;
-        }
-        Some(steps)
-    }
-
-    fn sequence(&mut self, depth: usize) -> Option<Vec<Step>> {
-        let mut steps = Vec::new();
-        while !self.is_at_end() {
-            let atom = self.atom(depth, steps.is_empty())?;
-            steps.extend(self.repeated(atom)?);
-            (steps.len() <= MAX_STEPS).then_some(())?;
-        }
-        Some(steps)
-    }
-
-    /// What was just read, as often as the signs behind it say.
-    fn repeated(&mut self, atom: Vec<Step>) -> Option<Vec<Step>> {
-        let counted = self.rest.strip_prefix(&self.sign('{')).and_then(|rest| {
-            let (inner, rest) = rest.split_once(&self.sign('}'))?;
-            let (least, most) = inner.split_once(',').unwrap_or((inner, inner));
-            Some((least.parse::<u8>().ok()?, most.parse::<u8>().ok(), rest))
-        });
-        let (least, most) = match counted {
-            Some((least, most, rest)) => {
-                self.rest = rest;
-                (least, most)
+/// Translates a pattern into the syntax of `fancy-regex`. Backreferences, flags and named groups are not supported.
+fn translate(text: &str, dialect: Dialect) -> Option<String> {
+    let is_extended = dialect == Dialect::Extended;
+    let (mut out, mut chars, mut previous) = (String::new(), text.chars(), Previous::Start);
+    while let Some(first) = chars.next() {
+        let (c, is_escaped) = if first == '\\' { (chars.next()?, true) } else { (first, false) };
+        let is_operator = if "(){|+?".contains(c) { is_escaped != is_extended } else { !is_escaped };
+        let rest = chars.as_str();
+        let (token, kind) = match c {
+            '(' if is_operator => {
+                let kind = ["?:", "?=", "?!", "?<=", "?<!"].into_iter().find(|kind| rest.starts_with(kind));
+                (kind.is_some() || !rest.starts_with('?')).then_some(())?;
+                chars = rest[kind.map_or(0, str::len)..].chars();
+                (format!("({}", kind.unwrap_or_default()), Previous::Start)
             }
-            None if self.take("*") => (0, None),
-            None if self.take(&self.sign('+')) => (1, None),
-            None if self.take(&self.sign('?')) => (0, Some(1)),
-            None => return Some(atom),
-        };
-        let is_lazy = self.dialect == Dialect::Extended && self.take("?");
-        let either = |skip: isize| if is_lazy { Step::Either(skip, 1) } else { Step::Either(1, skip) };
-        let length = atom.len() as isize;
-        let mut steps: Vec<Step> = (0..least).flat_map(|_| atom.clone()).collect();
-        match most {
-            Some(most) => steps.extend((least..most).flat_map(|_| [vec![either(length + 1)], atom.clone()].concat())),
-            None => steps.extend([vec![either(length + 2)], atom, vec![Step::Jump(-length - 1)]].concat()),
-        }
-        Some(steps)
-    }
-
-    fn atom(&mut self, depth: usize, is_first: bool) -> Option<Vec<Step>> {
-        if self.take(&self.sign('(')) {
-            return self.group(depth + 1);
-        }
-        let is_extended = self.dialect == Dialect::Extended;
-        let step = match self.next()? {
-            '.' => Step::One(Vec::new(), false),
-            '^' if is_first || is_extended => Step::Begin,
-            '$' if self.is_at_end() || is_extended => Step::End,
-            '[' => self.set()?,
-            '\\' => match self.next()? {
-                'b' | '<' | '>' => Step::Boundary,
-                'A' => Step::Begin,
-                'Z' => Step::End,
-                '1'..='9' => return None,
-                c => Step::One(escaped(c), !matches!(c, 'D' | 'S' | 'W')),
+            '|' if is_operator => (c.to_string(), Previous::Start),
+            ')' | '.' if is_operator => (c.to_string(), Previous::Atom),
+            '*' | '+' | '?' if is_operator && previous == Previous::Atom => (c.to_string(), Previous::Quantifier),
+            '?' if is_operator && is_extended && previous == Previous::Quantifier => (c.to_string(), Previous::Other),
+            '{' if is_operator && previous == Previous::Atom => match interval(rest, is_extended) {
+                Some((bounds, after)) => {
+                    chars = after.chars();
+                    (format!("{{{bounds}}}"), Previous::Quantifier)
+                }
+                None => (literal(c), Previous::Atom),
             },
-            c => Step::One(vec![(c, c)], true),
+            '^' if is_operator && (is_extended || previous == Previous::Start) => (c.to_string(), Previous::Other),
+            '$' if is_operator
+                && (is_extended || rest.is_empty() || rest.starts_with("\\|") || rest.starts_with("\\)")) =>
+            {
+                (c.to_string(), Previous::Other)
+            }
+            '[' if is_operator => (bracket(&mut chars)?, Previous::Atom),
+            'b' | '<' | '>' if is_escaped => (WORD_BOUNDARY.to_owned(), Previous::Other),
+            'A' if is_escaped => ("^".to_owned(), Previous::Other),
+            'Z' if is_escaped => ("$".to_owned(), Previous::Other),
+            '1'..='9' if is_escaped => return None,
+            _ if is_escaped => (format!("[{}]", escaped(c)), Previous::Atom),
+            _ => (literal(c), Previous::Atom),
         };
-        Some(vec![step])
+        out.push_str(&token);
+        previous = kind;
     }
+    Some(out)
+}
 
-    fn group(&mut self, depth: usize) -> Option<Vec<Step>> {
-        (depth <= MAX_DEPTH).then_some(())?;
-        let kind = ["?:", "?=", "?!", "?<=", "?<!"].into_iter().find(|kind| self.take(kind));
-        (!self.rest.starts_with('?')).then_some(())?;
-        self.groups += usize::from(kind.is_none());
-        let (mark, inner) = (2 * self.groups, self.choices(depth)?);
-        self.take(&self.sign(')')).then(|| match kind {
-            None => [vec![Step::Mark(mark)], inner, vec![Step::Mark(mark + 1)]].concat(),
-            Some("?:") => inner,
-            Some(kind) => {
-                vec![Step::Around { inner: Pattern(inner), behind: kind.contains('<'), holds: kind.ends_with('=') }]
-            }
-        })
-    }
+/// Parses the text after the `{` of `{2}`, `{2,}` or `{2,5}`. Returns the bounds and the remaining text.
+fn interval(text: &str, is_extended: bool) -> Option<(&str, &str)> {
+    let (bounds, rest) = text.split_once(if is_extended { "}" } else { "\\}" })?;
+    let (least, most) = bounds.split_once(',').unwrap_or((bounds, ""));
+    (least.parse::<u8>().is_ok() && (most.is_empty() || most.parse::<u8>().is_ok())).then_some((bounds, rest))
+}
 
-    /// What follows `[`.
-    fn set(&mut self) -> Option<Step> {
-        let (within, mut ranges) = (!self.take("^"), Vec::new());
-        while ranges.is_empty() || !self.take("]") {
-            let classes =
-                [("[:space:]", 's'), ("[:blank:]", 's'), ("[:digit:]", 'd'), ("[:alnum:]", 'w'), ("[:alpha:]", 'a')];
-            match classes.into_iter().find(|(name, _)| self.take(name)) {
-                Some((_, 'a')) => ranges.extend([('a', 'z'), ('A', 'Z')]),
-                Some((_, letter)) => ranges.extend(escaped(letter)),
-                None => match self.next()? {
-                    '\\' => ranges.extend(escaped(self.next()?)),
-                    low if !self.rest.starts_with("-]") && self.take("-") => ranges.push((low, self.next()?)),
-                    c => ranges.push((c, c)),
-                },
-            }
+/// Translates the rest of a bracket expression.
+fn bracket(chars: &mut std::str::Chars<'_>) -> Option<String> {
+    let negation = if chars.as_str().starts_with('^') { chars.next().map(String::from)? } else { String::new() };
+    let mut members = String::new();
+    loop {
+        let rest = chars.as_str();
+        if let Some((name, after)) = rest.strip_prefix("[:").and_then(|rest| rest.split_once(":]")) {
+            members.extend(["[:", name, ":]"]);
+            *chars = after.chars();
+            continue;
         }
-        Some(Step::One(ranges, within))
+        members.push_str(&match chars.next()? {
+            ']' if !members.is_empty() => return Some(format!("[{negation}{members}]")),
+            '\\' => escaped(chars.next()?),
+            low if chars.as_str().starts_with('-') && !chars.as_str().starts_with("-]") => {
+                format!("{}-{}", literal(low), literal(chars.nth(1)?))
+            }
+            c => literal(c),
+        });
     }
 }
 
-/// The characters that one behind a `\` stands for.
-fn escaped(c: char) -> Vec<(char, char)> {
+/// Translates the character after a `\` into a member of a bracket expression.
+fn escaped(c: char) -> String {
+    let negation = if c.is_ascii_uppercase() { "^" } else { "" };
     match c {
-        'd' | 'D' => vec![('0', '9')],
-        's' | 'S' => vec![(' ', ' '), ('\t', '\r')],
-        'w' | 'W' => vec![('0', '9'), ('a', 'z'), ('A', 'Z'), ('_', '_')],
-        't' => vec![('\t', '\t')],
-        'n' => vec![('\n', '\n')],
-        'r' => vec![('\r', '\r')],
-        c => vec![(c, c)],
+        'd' | 'D' => format!("[:{negation}digit:]"),
+        's' | 'S' => format!("[:{negation}space:]"),
+        'w' | 'W' => format!("[:{negation}word:]"),
+        't' | 'n' | 'r' => format!("\\{c}"),
+        c => literal(c),
     }
+}
+
+fn literal(c: char) -> String {
+    if c.is_ascii_punctuation() { format!("\\x{:02x}", u32::from(c)) } else { c.to_string() }
 }
 
 #[test]
@@ -313,13 +221,18 @@ fn patterns_match_as_their_dialect_says() {
         (r"^(?!#)(.*?)=", Extended, "a=b=c", r"\1:", "a:b=c"),
         (r"[^[:space:]=]*$", Basic, "a = é", "z", "a = z"),
         (r".*", Basic, "old", "new", "new"),
+        (r"\bid\b", Extended, "id valid id_ id", "x", "x valid id_ x"),
+        (r"*a\{2\}{1}^$x", Basic, "*aa{1}^$x", "y", "y"),
+        (r"[]&&a-c[-]\+", Basic, "x]&b[-y", "_", "x_y"),
+        (r"\D\W[\w.]+", Extended, "1é a_.1", "_", "1_"),
+        (r"b*", Basic, "abc", "-", "-a-c-"),
         (r"@{ID}", Extended, "x@{ID}@{ID}", r"<\0>", "x<@{ID}><@{ID}>"),
     ] {
-        let replaced = Pattern::new(pattern, dialect).and_then(|it| it.replace(line, with, true));
+        let replaced = Pattern::new(pattern, dialect).and_then(|it| it.replace(line, with, true).unwrap());
         assert_eq!(replaced.as_deref(), Some(expected), "{pattern}");
     }
     for unknown in ["(a", r"(a)\1", "[a", "(?P<x>a)", &"(".repeat(10_000), "((a{200}){200}){200}"] {
         assert!(Pattern::new(unknown, Extended).is_none(), "{unknown}");
     }
-    assert!(Pattern::new("(a*)*b", Extended).is_some_and(|it| !it.is_in(&"a".repeat(5_000))));
+    assert!(Pattern::new("(a*)*b", Extended).is_some_and(|it| it.is_in(&"a".repeat(5_000)) == Ok(false)));
 }

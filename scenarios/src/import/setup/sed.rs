@@ -1,6 +1,6 @@
 //! What `sed` makes of a text: `s`, `a`, `i`, `c` and `d`, on lines that a pattern or a number picks.
 
-use super::pattern::{Dialect, Pattern};
+use super::pattern::{Dialect, Pattern, Skipped};
 use super::text::{Origin, Text};
 
 /// Most commands of one call.
@@ -87,21 +87,21 @@ impl<'a> Sed<'a> {
         self.scripts.iter().any(|script| super::names_a_node(script))
     }
 
-    /// The new text, and whether a command that sets an option found no line. `None` if the commands are not known here.
-    pub(super) fn apply(&self, text: &Text, origin: &Origin) -> Option<(Text, bool)> {
-        let script = Some(self.scripts.join("\n")).filter(|_| !self.is_strange)?;
+    /// The new text, and whether a command that sets an option found no line.
+    pub(super) fn apply(&self, text: &Text, origin: &Origin) -> Result<(Text, bool), Skipped> {
+        let script = Some(self.scripts.join("\n")).filter(|_| !self.is_strange).ok_or(Skipped::Unsupported)?;
         let (mut rest, mut text, mut is_in_vain) = (script.as_str(), text.clone(), false);
         for _ in 0..MAX_COMMANDS {
             rest = rest.trim_start_matches([' ', '\t', '\n', ';']);
             if rest.is_empty() {
-                return Some((text, is_in_vain));
+                return Ok((text, is_in_vain));
             }
-            let command = Command::read(&mut rest, self.dialect)?;
+            let command = Command::read(&mut rest, self.dialect).ok_or(Skipped::Unsupported)?;
             let (new, found) = command.apply(&text, origin)?;
             is_in_vain |= !found && command.sets_option();
             text = new;
         }
-        None
+        Err(Skipped::Unsupported)
     }
 }
 
@@ -140,51 +140,56 @@ impl Command {
     }
 
     /// The new text, and whether any line was meant.
-    fn apply(&self, text: &Text, origin: &Origin) -> Option<(Text, bool)> {
+    fn apply(&self, text: &Text, origin: &Origin) -> Result<(Text, bool), Skipped> {
         let is_counted = |address: &Option<Address>| matches!(address, Some(Address::Number(2..)));
         if text.is_shipped && (is_counted(&self.from) || is_counted(&self.to)) {
             return self.apply_anywhere(text, origin);
         }
         let (mut is_within, mut found) = (matches!(self.from, Some(Address::Number(0))), false);
-        let new = text.changed(origin, |index, line| {
+        let new = text.try_changed(origin, |index, line| {
             let picks = |address: &Address| match address {
-                Address::Number(number) => *number == index + 1,
-                Address::Last => index + 1 == text.lines.len(),
+                Address::Number(number) => Ok(*number == index + 1),
+                Address::Last => Ok(index + 1 == text.lines.len()),
                 Address::Matching(pattern) => pattern.is_in(line),
             };
-            let is_meant = is_within || self.from.as_ref().is_none_or(picks);
-            is_within = is_meant && self.to.as_ref().is_some_and(|to| !(is_within && picks(to)));
-            let new = (is_meant != self.is_negated).then(|| self.action.on(line)).flatten();
+            let is_selected = is_within || self.from.as_ref().map_or(Ok(true), picks)?;
+            is_within = match &self.to {
+                Some(to) if is_selected => !(is_within && picks(to)?),
+                _ => false,
+            };
+            let new = if is_selected == self.is_negated { None } else { self.action.on(line)? };
             found |= new.is_some();
-            new
-        });
-        Some((new, found))
+            Ok(new)
+        })?;
+        Ok((new, found))
     }
 
     /// Releases differ in the numbers of their lines. An option counts wherever it is added, and a pattern may fit one line only.
-    fn apply_anywhere(&self, text: &Text, origin: &Origin) -> Option<(Text, bool)> {
+    fn apply_anywhere(&self, text: &Text, origin: &Origin) -> Result<(Text, bool), Skipped> {
         match &self.action {
             Action::Replace { pattern, .. } => {
-                let fitting = text.lines.iter().filter(|line| pattern.is_in(&line.text)).count();
-                (fitting == 1).then(|| (text.changed(origin, |_, line| self.action.on(line)), true))
+                if pattern.matching_lines(text)?.into_iter().filter(|matches| *matches).count() != 1 {
+                    return Err(Skipped::Unsupported);
+                }
+                Ok((text.try_changed(origin, |_, line| self.action.on(line))?, true))
             }
             Action::After(added) | Action::Before(added) | Action::Change(added) => {
                 let mut new = text.clone();
                 new.append(Text::written(added, origin));
-                (!added.is_empty()).then_some((new, true))
+                (!added.is_empty()).then_some((new, true)).ok_or(Skipped::Unsupported)
             }
         }
     }
 }
 
 impl Action {
-    fn on(&self, line: &str) -> Option<String> {
-        match self {
-            Self::Replace { pattern, with, all } => pattern.replace(line, with, *all),
+    fn on(&self, line: &str) -> Result<Option<String>, Skipped> {
+        Ok(match self {
+            Self::Replace { pattern, with, all } => pattern.replace(line, with, *all)?,
             Self::After(text) => Some(format!("{line}\n{text}")),
             Self::Before(text) => Some(format!("{text}\n{line}")),
             Self::Change(text) => Some(text.clone()),
-        }
+        })
     }
 }
 
@@ -271,7 +276,7 @@ fn commands_change_the_lines_that_they_pick() {
         (&["s/a/b"], None),
     ] {
         let arguments: Vec<String> = arguments.iter().map(|word| (*word).to_owned()).collect();
-        let new = Sed::new(&arguments).apply(&text, &origin).map(|(new, _)| new.plain().replace('\n', "|"));
+        let new = Sed::new(&arguments).apply(&text, &origin).ok().map(|(new, _)| new.plain().replace('\n', "|"));
         assert_eq!(new.as_deref(), expected, "{arguments:?}");
     }
 }

@@ -1,5 +1,6 @@
 //! The text of a file that is being set up: each line knows who wrote it.
 
+use std::convert::Infallible;
 use std::rc::Rc;
 
 /// Most lines of a text, and most bytes of a line. A loop may double either in each round.
@@ -90,14 +91,24 @@ impl Text {
         origin: &Origin,
         mut change: impl FnMut(usize, &str) -> Option<String>,
     ) -> Self {
+        let Ok(new) = self.try_changed(origin, |index, line| Ok::<_, Infallible>(change(index, line)));
+        new
+    }
+
+    /// Like [`Self::changed`], but stops at the first error.
+    pub(in crate::import) fn try_changed<E>(
+        &self,
+        origin: &Origin,
+        mut change: impl FnMut(usize, &str) -> Result<Option<String>, E>,
+    ) -> Result<Self, E> {
         let mut new = Self { lines: Vec::new(), ..*self };
         for (index, line) in self.lines.iter().enumerate() {
-            match change(index, &line.text).filter(|text| *text != line.text || text.is_empty()) {
+            match change(index, &line.text)?.filter(|text| *text != line.text || text.is_empty()) {
                 Some(text) => new.append(Self::written(&text, origin)),
                 None => new.append(Self { lines: vec![line.clone()], ..Self::default() }),
             }
         }
-        new
+        Ok(new)
     }
 
     /// Without origins, and without a break at the end.

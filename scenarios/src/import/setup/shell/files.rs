@@ -1,11 +1,12 @@
 //! Programs that read, change and copy files, and those that start servers with them.
 
+use super::Shell;
 use super::programs::behind_options;
-use super::{Shell, Status};
 use crate::import::setup::machines::OVERRIDE;
-use crate::import::setup::pattern::{Dialect, Pattern};
+use crate::import::setup::pattern::{Dialect, Pattern, Skipped};
 use crate::import::setup::sed::Sed;
 use crate::import::setup::{Text, paths};
+use crate::shell::Status;
 
 /// Programs that may change a file which they are given, in ways that are not known here.
 const EDITORS: &[&str] = &[
@@ -76,9 +77,11 @@ impl Shell<'_, '_> {
                 let mut text = self.read_all(files, input);
                 let pattern =
                     Pattern::new(pattern, dialect).filter(|_| !"ocinlAB".chars().any(has_flag) && !text.has_gap);
-                out.has_gap |= pattern.is_none();
-                let pattern = pattern?;
-                text.lines.retain(|line| pattern.is_in(&line.text) != has_flag('v'));
+                let matches = pattern.ok_or(Skipped::Unsupported).and_then(|pattern| pattern.matching_lines(&text));
+                out.has_gap |= matches.is_err();
+                let matches = matches.inspect_err(|why| why.report_limit(self.machines, &self.origin)).ok()?;
+                let mut matches = matches.into_iter();
+                text.lines.retain(|_| matches.next() != Some(has_flag('v')));
                 let is_found = !text.lines.is_empty();
                 out.append(if has_flag('q') { Text::default() } else { text });
                 return Some(is_found);
@@ -120,7 +123,8 @@ impl Shell<'_, '_> {
         let origin = self.origin.clone();
         if !sed.in_place {
             let old = self.read_all(&sed.files, input);
-            return out.append(sed.apply(&old, &origin).map_or_else(Text::unknown, |(new, _)| new));
+            let new = sed.apply(&old, &origin).inspect_err(|why| why.report_limit(self.machines, &origin));
+            return out.append(new.map_or_else(|_| Text::unknown(), |(new, _)| new));
         }
         for path in sed.files.iter().map(|path| paths::within(&self.folder, path)) {
             if paths::name(&path).starts_with('$') && sed.sets_option_of_server() {
@@ -130,7 +134,7 @@ impl Shell<'_, '_> {
                 );
             } else if paths::is_configuration(&path) || self.machines.has(&self.host, &path) {
                 self.machines.change((&self.host, &path), &origin, false, |machines, old| {
-                    let new = sed.apply(&old, &origin);
+                    let new = sed.apply(&old, &origin).inspect_err(|why| why.report_limit(machines, &origin)).ok();
                     match new {
                         None => machines.not_followed(&origin, "this command of `sed`", &path),
                         Some((_, true)) => machines.in_vain(&origin, &path, &old),

@@ -1,5 +1,5 @@
-//! A script that sets up servers: the order in which its commands run. Where only the machine can decide, the way is taken on which
-//! something is done.
+//! Runs a setup script on the shared evaluator. Where a condition depends on the host, the branch that does something
+//! is taken.
 
 mod files;
 mod programs;
@@ -8,63 +8,211 @@ mod words;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-pub(in crate::import) use self::words::{fits, open};
+pub(in crate::import) use self::words::open;
 use super::{Machines, Origin, Text};
-use crate::shell::condition;
+pub(in crate::import) use crate::shell::glob::matches as fits;
 use crate::shell::lex::{self, Part, READS};
-use crate::shell::parse::{self, Node, Simple};
+use crate::shell::parse::{self, CaseArm, IfArm, Node, Simple, ungrouped};
+use crate::shell::{Interpreter, Jump, Limit, State, Status, Unknown, condition, expand, run};
 
-/// Deepest calls of functions, of scripts in scripts, and of commands in words.
+/// Maximum depth of function calls, nested scripts and command substitutions.
 const MAX_DEPTH: usize = 12;
-/// What a script that is told what to do is told, to set a cluster up.
+/// Subcommands with which a script is assumed to be called in order to set up a cluster.
 const VERBS: &[&str] = &["install", "setup", "deploy", "configure", "init", "create", "all", "up", "start"];
-
-/// Whether a command succeeded, as far as anybody knows.
-type Status = Option<bool>;
-
-/// What ends commands before their end.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Leave {
-    Script,
-    Function,
-    Loop,
-    Round,
-}
 
 struct Shell<'a, 'm> {
     machines: &'a mut Machines<'m>,
     host: String,
-    /// The working directory; empty where the script began.
+    /// The working directory; empty for the one in which the script started.
     folder: String,
-    /// The command that is being followed.
+    /// Location of the current command.
     origin: Origin,
-    /// Each variable is a list with keys, mostly of one value.
-    variables: BTreeMap<String, Vec<(String, String)>>,
-    /// `$1` and so on, where they are known.
-    arguments: Option<Vec<String>>,
-    /// With the file in which each stands.
+    state: State,
+    /// Functions, each with the location of its definition.
     functions: BTreeMap<String, (Origin, Rc<[Node]>)>,
-    /// What `read` has still to read, last first, where a loop is given a file that is here.
+    /// The lines that `read` has yet to consume, last first, if a loop's input is an available file.
     lines: Option<Vec<String>>,
+    /// Standard output of the current commands.
+    out: Text,
     depth: usize,
-    leaves: Option<Leave>,
 }
 
-/// Follows a script that runs on a machine, and that begins at `origin`.
+/// Evaluates a script that runs on `host` and starts at `origin`.
 pub(in crate::import) fn follow(machines: &mut Machines<'_>, host: &str, script: &str, origin: &Origin) {
     let mut shell = Shell {
         machines,
         host: host.to_owned(),
         folder: String::new(),
         origin: origin.clone(),
-        variables: BTreeMap::new(),
-        arguments: None,
+        state: State::default(),
         functions: BTreeMap::new(),
         lines: None,
+        out: Text::default(),
         depth: 0,
-        leaves: None,
     };
     shell.script(script.trim_start_matches('\u{feff}'), origin, &mut Text::default());
+}
+
+impl Interpreter for Shell<'_, '_> {
+    const MAX_ELEMENTS: usize = 256;
+    const ENDLESS_ITERATIONS: usize = 1;
+
+    fn state(&mut self) -> &mut State {
+        &mut self.state
+    }
+
+    fn report(&mut self, limit: Limit<'_>) {
+        match limit {
+            Limit::Items(most) => self
+                .machines
+                .limit(&self.origin, format_args!("only the first {most} elements of a list or loop are followed")),
+            limit => self.machines.limit(&self.origin, limit),
+        }
+    }
+
+    fn pipeline(&mut self, commands: &[Simple]) -> Status {
+        self.pipe(commands, None)
+    }
+
+    fn define(&mut self, name: &str, body: &[Node]) {
+        self.functions.insert(name.to_owned(), (self.origin.clone(), body.into()));
+    }
+
+    fn substitute(&mut self, command: &str) -> String {
+        let (mut printed, folder, origin) = (Text::default(), self.folder.clone(), self.origin.clone());
+        self.script(command, &origin, &mut printed);
+        self.folder = folder;
+        if printed.has_gap { open(command.split_whitespace().next().unwrap_or_default()) } else { printed.plain() }
+    }
+
+    fn has_budget(&mut self) -> bool {
+        self.machines.goes_on(&self.origin)
+    }
+
+    fn run(&mut self, node: &Node) -> Status {
+        if !self.has_budget() {
+            self.state.jump = Some(Jump::Exit);
+            return None;
+        }
+        // A loop has no line of its own, so remarks on its values point at its first command.
+        if let Node::For { body, .. } | Node::Count { body, .. } = node
+            && let Some(Node::Pipeline(commands)) = body.first()
+            && let Some(command) = commands.first()
+        {
+            self.origin.line = command.line;
+        }
+        run::node(self, node)
+    }
+
+    /// Also applies the redirections after `done` or `}`, which the parser returns as commands of their own.
+    fn run_all(&mut self, nodes: &[Node]) -> Status {
+        let mut status = Some(true);
+        let mut nodes = nodes.iter().peekable();
+        while let Some(node) = nodes.next().filter(|_| self.state.jump.is_none()) {
+            let is_compound = !matches!(node, Node::Pipeline(_) | Node::Then { .. } | Node::Function { .. });
+            let outer = nodes.next_if(|next| is_compound && first_word(next) == READS).map(|next| {
+                let lines = self.lines_of(next);
+                std::mem::replace(&mut self.lines, lines)
+            });
+            if let Some(Node::Pipeline(commands)) = nodes.next_if(|next| is_compound && takes_output(next)) {
+                let mut printed = Text::default();
+                self.redirected(&mut printed, |shell| shell.run(node));
+                status = self.pipe(commands, Some(printed));
+            } else {
+                status = self.run(node);
+            }
+            outer.into_iter().for_each(|lines| self.lines = lines);
+        }
+        status
+    }
+
+    fn if_condition(&mut self, condition: &[Node]) -> Status {
+        self.redirected(&mut Text::default(), |shell| shell.run_all(condition))
+    }
+
+    fn unknown(&self, what: Unknown<'_>) -> String {
+        match what {
+            Unknown::Parameter { text, .. } => open(text),
+            Unknown::Arithmetic(_) => open("sum"),
+        }
+    }
+
+    fn dynamic_variable(&self, name: &str) -> Option<String> {
+        match name {
+            "0" | "BASH_SOURCE" => Some("./script".to_owned()),
+            "PWD" => Some(self.working_folder()),
+            _ => None,
+        }
+    }
+
+    fn is_missing_argument(&self, value: &str) -> bool {
+        words::is_argument(value)
+    }
+
+    fn unary_test(&self, operator: &str, operand: &str) -> Status {
+        match operator {
+            "-f" | "-e" | "-s" => {
+                self.machines.has(&self.host, &super::paths::within(&self.folder, operand)).then_some(true)
+            }
+            // Text around a placeholder makes the value non-empty.
+            "-z" | "-n" if !(operand.starts_with('$') && operand.ends_with('}')) => Some(operator == "-n"),
+            _ => None,
+        }
+    }
+
+    fn undecided_chain(&mut self, first: &Node, second: &Node, or: bool) -> Status {
+        let previous = if let Node::Then { second, .. } = first { second } else { first };
+        let next = std::slice::from_ref(second);
+        if is_test(second) {
+            condition::combine(None, self.run(second), or)
+        } else if is_test(previous) {
+            if self.is_idle(next) { None } else { self.guessed(next) }
+        } else if or || self.ends(next) {
+            // Programs are assumed to succeed.
+            None
+        } else {
+            self.run(second)
+        }
+    }
+
+    fn assumes_arm(&mut self, arms: &[IfArm], otherwise: &[Node]) -> bool {
+        let Some((condition, body)) = arms.first() else { return false };
+        // The host is assumed to be fresh: the files that the script would install do not exist yet.
+        if condition.iter().any(asks_for_file) && !self.is_idle(otherwise) {
+            return false;
+        }
+        if self.is_idle(body) {
+            self.forget_ids(body);
+            return false;
+        }
+        true
+    }
+
+    fn run_assumed_arm(&mut self, body: &[Node]) -> Status {
+        let status = self.guessed(body);
+        self.forget_ids(body);
+        status
+    }
+
+    fn run_assumed_else(&mut self, body: &[Node]) -> Status {
+        if self.ends(body) { None } else { self.guessed(body) }
+    }
+
+    /// Skips a loop that parses options, since it would overwrite their defaults.
+    fn assumes_iteration(&mut self, body: &[Node]) -> bool {
+        !body.iter().any(|node| matches!(node, Node::Case { .. }))
+    }
+
+    fn undecided_case(&mut self, _value: &str, arms: &[CaseArm]) -> Status {
+        let arm_of = |verb: &&str| arms.iter().find(|(patterns, _)| patterns.iter().any(|word| is_word(word, verb)));
+        let chosen: Vec<&CaseArm> = VERBS.iter().filter_map(arm_of).collect();
+        for (_, body) in &chosen {
+            self.run_all(body);
+            self.state.jump = None;
+        }
+        let (_, body) = arms.iter().find(|(_, body)| chosen.is_empty() && !self.is_idle(body))?;
+        self.run_assumed_arm(body)
+    }
 }
 
 impl Shell<'_, '_> {
@@ -79,234 +227,82 @@ impl Shell<'_, '_> {
         }
     }
 
-    /// Commands that stand elsewhere.
+    /// Runs the commands of a function or another script, which are located at `origin`.
     fn deeper(&mut self, nodes: &[Node], origin: &Origin, out: &mut Text) -> Status {
         if self.depth >= MAX_DEPTH {
             self.machines.limit(&self.origin, format_args!("calls nested more than {MAX_DEPTH} deep are not followed"));
             return None;
         }
-        let outside = std::mem::replace(&mut self.origin, origin.clone());
+        let outer = std::mem::replace(&mut self.origin, origin.clone());
         self.depth += 1;
-        let status = self.all(nodes, out);
+        let status = self.redirected(out, |shell| shell.run_all(nodes));
         self.depth -= 1;
-        self.origin = outside;
+        self.origin = outer;
         status
     }
 
-    fn all(&mut self, nodes: &[Node], out: &mut Text) -> Status {
-        let mut status = Some(true);
-        let mut nodes = nodes.iter().peekable();
-        while let Some(node) = nodes.next().filter(|_| self.leaves.is_none()) {
-            let is_compound = !matches!(node, Node::Pipeline(_) | Node::Then { .. } | Node::Function { .. });
-            // The parser makes a command of its own of what follows `done` or `}`.
-            let outside = nodes.next_if(|next| is_compound && first_word(next) == READS).map(|next| {
-                let lines = self.lines_of(next);
-                std::mem::replace(&mut self.lines, lines)
-            });
-            if let Some(Node::Pipeline(commands)) = nodes.next_if(|next| is_compound && takes_output(next)) {
-                let mut printed = Text::default();
-                self.run(node, &mut printed);
-                status = self.pipeline(commands, Some(printed), out);
-            } else {
-                status = self.run(node, out);
-            }
-            outside.into_iter().for_each(|lines| self.lines = lines);
-        }
+    /// Runs `body` with its standard output appended to `out`.
+    fn redirected(&mut self, out: &mut Text, body: impl FnOnce(&mut Self) -> Status) -> Status {
+        std::mem::swap(&mut self.out, out);
+        let status = body(self);
+        std::mem::swap(&mut self.out, out);
         status
     }
 
-    /// The lines of the file in `< FILE`, last first, if it is here.
+    /// Returns the lines of the file in `< FILE`, last first, if it is available.
     fn lines_of(&mut self, input: &Node) -> Option<Vec<String>> {
         let Node::Pipeline(commands) = input else { return None };
-        let path = self.text(commands.first()?.words.get(1)?);
+        let path = expand::text(self, commands.first()?.words.get(1)?);
         let text = Some(self.read(&path)).filter(|text| !text.has_gap)?;
         Some(text.lines.into_iter().rev().map(|line| line.text).collect())
     }
 
-    fn run(&mut self, node: &Node, out: &mut Text) -> Status {
-        if !self.machines.goes_on(&self.origin) {
-            self.leaves = Some(Leave::Script);
-            return None;
-        }
-        // A loop has no line of its own, so remarks on its values point at its first command.
-        if let Node::For { body, .. } | Node::Count { body, .. } = node
-            && let Some(Node::Pipeline(commands)) = body.first()
-            && let Some(command) = commands.first()
-        {
-            self.origin.line = command.line;
-        }
-        match node {
-            Node::Pipeline(commands) => return self.pipeline(commands, None, out),
-            Node::Then { .. } => return self.chain(node, out),
-            Node::Group(body) => return self.all(body, out),
-            Node::Background(node) => return self.run(node, out),
-            Node::For { name, words, body } => {
-                let values: Vec<String> = words.iter().flat_map(|word| self.words(word)).collect();
-                self.each(name, values, body, out);
-            }
-            Node::Count { head, body } => {
-                let head = self.filled(head).replace(' ', "");
-                let bounds = head.split([';', '<', '=']).take(6);
-                let bounds: BTreeMap<&str, String> = bounds.map(|sum| (sum, self.sum(sum))).collect();
-                let (name, values) = match condition::counted(&head, |sum| bounds.get(sum)?.parse().ok()) {
-                    Some((name, values)) => {
-                        (name, self.capped(values.map(|value| value.to_string()), condition::MAX_ROUNDS))
-                    }
-                    None => {
-                        let name = head.split('=').next().unwrap_or_default();
-                        (name.to_owned(), vec![words::open(name)])
-                    }
-                };
-                self.each(&name, values, body, out);
-            }
-            Node::While { condition, until, body } => {
-                // Of a loop that nobody can count, one round stands for all. One that picks options would spoil their defaults.
-                let is_endless = condition.first().is_some_and(|node| matches!(first_word(node), "true" | ":"));
-                let picks = body.iter().any(|node| matches!(node, Node::Case { .. }));
-                loop {
-                    let holds = self.all(condition, &mut Text::default()).filter(|_| !is_endless);
-                    let goes_on = holds.map_or(is_endless || !picks, |holds| holds != *until);
-                    if !goes_on || !self.round(body, out) || holds.is_none() {
-                        break;
-                    }
-                }
-            }
-            Node::If { arms, otherwise } => return self.branch(arms, otherwise, out),
-            Node::Case { word, arms } => return self.case(word, arms, out),
-            Node::Function { name, body } => {
-                self.functions.insert(name.clone(), (self.origin.clone(), body.as_slice().into()));
-            }
-        }
-        Some(true)
+    fn working_folder(&self) -> String {
+        if self.folder.is_empty() { ".".to_owned() } else { self.folder.clone() }
     }
 
-    /// `a && b || c`, however long it is.
-    fn chain(&mut self, mut node: &Node, out: &mut Text) -> Status {
-        let mut later = Vec::new();
-        while let Node::Then { first, second, or } = node {
-            later.push((&**second, *or));
-            node = first;
-        }
-        let mut status = self.run(node, out);
-        for (next, or) in later.into_iter().rev() {
-            let next_only = std::slice::from_ref(next);
-            status = match status {
-                _ if self.leaves.is_some() => break,
-                Some(holds) if holds == or => status,
-                Some(_) => self.run(next, out),
-                None if is_test(next) => self.run(next, out).filter(|holds| *holds == or),
-                None if is_test(node) && !self.is_idle(next_only) => self.guessed(next_only, out),
-                // Programs are taken to succeed.
-                None if is_test(node) || or => None,
-                None if self.ends(next_only) => None,
-                None => self.run(next, out),
-            };
-            node = next;
-        }
-        status
+    /// Expands the variables and commands in a here-document. A malformed line stays as written.
+    fn filled(&mut self, text: &str) -> String {
+        text.split('\n').map(|line| expand::string(self, line)).collect::<Vec<_>>().join("\n")
     }
 
-    fn each(&mut self, name: &str, values: Vec<String>, body: &[Node], out: &mut Text) {
-        for value in values {
-            self.set(name, value);
-            if !self.round(body, out) {
-                break;
-            }
-        }
-    }
-
-    /// A round of a loop; whether there may be another one.
-    fn round(&mut self, body: &[Node], out: &mut Text) -> bool {
-        self.all(body, out);
-        let left = self.leaves.take_if(|leaves| matches!(leaves, Leave::Loop | Leave::Round));
-        left != Some(Leave::Loop) && self.leaves.is_none() && self.machines.goes_on(&self.origin)
-    }
-
-    fn branch(&mut self, arms: &[(Vec<Node>, Vec<Node>)], otherwise: &[Node], out: &mut Text) -> Status {
-        let mut is_sure = true;
-        for (condition, body) in arms {
-            match self.all(condition, &mut Text::default()) {
-                Some(true) => return self.all(body, out),
-                // The machine is a fresh one: what a script would install is not there yet.
-                None if condition.iter().any(asks_for_file) && !self.is_idle(otherwise) => is_sure = false,
-                None if !self.is_idle(body) => {
-                    let status = self.guessed(body, out);
-                    self.forget_ids(body);
-                    return status;
-                }
-                None => {
-                    self.forget_ids(body);
-                    is_sure = false;
-                }
-                Some(false) => {}
-            }
-        }
-        match is_sure {
-            true => self.all(otherwise, out),
-            false if self.ends(otherwise) => None,
-            false => self.guessed(otherwise, out),
-        }
-    }
-
-    fn case(&mut self, word: &[Part], arms: &[(Vec<Vec<Part>>, Vec<Node>)], out: &mut Text) -> Status {
-        let value = self.text(word);
-        let arms: Vec<(Vec<String>, &[Node])> = arms
-            .iter()
-            .map(|(patterns, body)| (patterns.iter().map(|it| self.text(it)).collect(), &body[..]))
-            .collect();
-        if !value.contains('$') {
-            let arm = arms.iter().find(|(patterns, _)| patterns.iter().any(|pattern| words::fits(pattern, &value)));
-            return self.all(arm?.1, out);
-        }
-        let is_told = |verb: &&str| arms.iter().find(|(patterns, _)| patterns.iter().any(|pattern| pattern == verb));
-        let told: Vec<&[Node]> = VERBS.iter().filter_map(is_told).map(|(_, body)| *body).collect();
-        for body in &told {
-            self.all(body, out);
-            self.leaves = None;
-        }
-        let (_, body) = arms.iter().find(|(_, body)| told.is_empty() && !self.is_idle(body))?;
-        let status = self.guessed(body, out);
-        self.forget_ids(body);
-        status
-    }
-
-    /// An id that is set behind a condition which only the machine can decide is another one on each machine.
+    /// Makes the ids that `body` assigns unknown: under a host-dependent condition, they differ from host to host.
     fn forget_ids(&mut self, body: &[Node]) {
-        let names = inner(body).iter().filter_map(|node| first_word(node).split_once('='));
+        let names = ungrouped(body).iter().filter_map(|node| first_word(node).split_once('='));
         for (name, _) in names.filter(|(name, _)| name.to_lowercase().ends_with("id")) {
-            self.variables.remove(name);
+            self.state.variables.unset(name);
         }
     }
 
-    /// Commands behind a condition that nobody can decide.
-    fn guessed(&mut self, body: &[Node], out: &mut Text) -> Status {
-        let outside = self.machines.guess.replace(self.origin.clone());
-        let status = self.all(body, out);
-        self.machines.guess = outside;
+    /// Runs commands whose condition is unknown.
+    fn guessed(&mut self, body: &[Node]) -> Status {
+        let outer = self.machines.guess.replace(self.origin.clone());
+        let status = self.run_all(body);
+        self.machines.guess = outer;
         status
     }
 
-    /// Whether commands give up, as the guards at the head of a script do.
+    /// Returns whether commands bail out, like the guards at the top of a script.
     fn ends(&self, body: &[Node]) -> bool {
-        let exits = |body: &[Node]| inner(body).iter().any(|node| first_word(node) == "exit");
-        inner(body).iter().map(first_word).any(|word| {
+        let exits = |body: &[Node]| ungrouped(body).iter().any(|node| first_word(node) == "exit");
+        ungrouped(body).iter().map(first_word).any(|word| {
             matches!(word, "exit" | "return" | "continue" | "break")
                 || self.functions.get(word).is_some_and(|(_, body)| exits(body))
         })
     }
 
-    /// Whether commands give up, or only say something.
+    /// Returns whether commands bail out or only print.
     fn is_idle(&self, body: &[Node]) -> bool {
-        let talks = |node: &Node| {
+        let only_prints = |node: &Node| {
             let Node::Pipeline(commands) = node else { return false };
             let word = first_word(node);
             let is_plain = matches!(&commands[..], [only] if !only.words.iter().any(|word| is_word(word, ">")));
             is_plain && (matches!(word, "echo" | "printf" | ":" | "true" | "info" | "warn") || word.starts_with("log"))
         };
-        self.ends(body) || inner(body).iter().all(talks)
+        self.ends(body) || ungrouped(body).iter().all(only_prints)
     }
 
-    fn pipeline(&mut self, commands: &[Simple], mut input: Option<Text>, out: &mut Text) -> Status {
+    fn pipe(&mut self, commands: &[Simple], mut input: Option<Text>) -> Status {
         let mut status = None;
         for command in commands {
             self.origin.line = command.line;
@@ -314,14 +310,9 @@ impl Shell<'_, '_> {
             status = self.simple(command, input.take(), &mut printed);
             input = Some(printed);
         }
-        out.append(input.unwrap_or_default());
+        self.out.append(input.unwrap_or_default());
         status
     }
-}
-
-/// The commands within braces, if that is all there is.
-fn inner(body: &[Node]) -> &[Node] {
-    if let [Node::Group(inner)] = body { inner } else { body }
 }
 
 fn is_word(word: &[Part], text: &str) -> bool {

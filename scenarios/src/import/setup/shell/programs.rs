@@ -1,10 +1,12 @@
 //! One command: where its input and output go, and what the shell itself and small programs make of it.
 
-use super::{Leave, Shell, Status, is_word, words};
+use super::{Shell, is_word, words};
 use crate::import::setup::{Text, paths};
-use crate::shell::condition;
 use crate::shell::lex::{APPENDS, Part, READS};
 use crate::shell::parse::Simple;
+use crate::shell::{
+    Interpreter, Jump, Status, arithmetic, builtin, capped, command, condition, expand, is_known, run, variables,
+};
 
 /// Programs that run the command behind them, each with those of its options that have a value.
 const BEFORE: &[(&str, &[&str])] = &[
@@ -37,46 +39,55 @@ fn is_sign(word: &[Part], sign: &str) -> bool {
 
 impl Shell<'_, '_> {
     pub(super) fn simple(&mut self, command: &Simple, mut input: Option<Text>, out: &mut Text) -> Status {
-        let (mut words, mut target): (Vec<String>, _) = (Vec::new(), None);
+        let (mut words, mut target): (Vec<&[Part]>, _) = (Vec::new(), None);
         let mut rest = command.words.iter().peekable();
-        let is_test = command.words.iter().any(|word| ["[", "[[", "]]", "test"].iter().any(|it| is_word(word, it)));
         while let Some(word) = rest.next() {
-            let declares =
-                words.first().is_none_or(|it| ["export", "local", "readonly", "declare"].contains(&it.as_str()));
-            if let ([Part::Arithmetic(sum)], true) = (&word[..], words.is_empty()) {
-                return self.count(sum);
-            } else if is_sign(word, ">") && words.first().is_none_or(|first| first != "[[") {
+            if words.iter().take(2).any(|word| is_sign(word, "[[")) && !words.iter().any(|word| is_sign(word, "]]")) {
+                // `<` and `>` are comparisons here.
+                words.push(word);
+            } else if is_sign(word, ">") {
                 let appends = rest.next_if(|word| is_sign(word, APPENDS)).is_some();
-                let path = self.text(rest.next()?);
-                // Errors go elsewhere, mostly after what is printed.
+                let path = expand::text(self, rest.next()?);
+                // The first file is standard output; a later one is usually standard error.
                 let is_file = !path.starts_with("/dev/") && path.parse::<u8>().is_err();
                 target = target.or(is_file.then_some((path, appends)));
             } else if is_word(word, "<<") {
-                let text = self.text(rest.next()?).replace("\\\n", "");
+                let text = expand::text(self, rest.next()?).replace("\\\n", "");
                 input = Some(Text::standing(&self.filled(&text), &self.origin.at(command.line + 1)));
             } else if is_word(word, "<<<") {
-                input = Some(Text::written(&self.text(rest.next()?), &self.origin));
+                input = Some(Text::written(&expand::text(self, rest.next()?), &self.origin));
             } else if is_sign(word, READS) {
-                let path = self.text(rest.next()?);
+                let path = expand::text(self, rest.next()?);
                 input = Some(self.read(&path));
-            } else if is_test {
-                words.push(self.text(word));
-            } else if !(declares && self.assign(word)) {
-                words.extend(self.words(word));
+            } else {
+                self.start_accumulator(word);
+                words.push(word);
             }
         }
-        words.iter().for_each(|word| self.machines.hear(word));
+        let expanded = command::expand(self, &words);
+        if expanded.evaluated.is_none() || expanded.words.first().is_some_and(|name| condition::is_test(name)) {
+            expanded.words.iter().for_each(|word| self.machines.hear(word));
+        }
         let mut printed = Text::default();
-        let status = match &words[..] {
-            _ if is_test => self.test(&words),
-            [not, rest @ ..] if not == "!" => self.command(rest, input, &mut printed).map(|holds| !holds),
-            _ => self.command(&words, input, &mut printed),
-        };
+        let status = expanded.evaluated.unwrap_or_else(|| self.command(&expanded.words, input, &mut printed));
+        let status = expanded.finish(self, status);
         match target {
             Some((path, appends)) => self.write(&path, printed, appends),
             None => out.append(printed),
         }
         status
+    }
+
+    /// Makes an unset variable empty, rather than unknown, if `word` appends to it: `LIST="$LIST,a"`.
+    fn start_accumulator(&mut self, word: &[Part]) {
+        let Some(name) = command::assigned_name(word).filter(|name| self.state.variables.get(name).is_none()) else {
+            return;
+        };
+        let is_itself =
+            |part: &Part| matches!(part, Part::Variable { name: own, rest, .. } if own == name && rest.is_empty());
+        if word.len() > 2 && word.iter().any(is_itself) {
+            variables::set(self, name, String::new());
+        }
     }
 
     /// A command, behind whatever runs it.
@@ -99,32 +110,20 @@ impl Shell<'_, '_> {
         if let Some((origin, body)) = self.functions.get(program).cloned() {
             // `main "$@"`, where nobody knows the script's own.
             let known = Some(arguments.to_vec()).filter(|_| arguments != [words::open("@")]);
-            let outside = std::mem::replace(&mut self.arguments, known);
-            let status = self.deeper(&body, &origin, out);
-            self.leaves.take_if(|leaves| *leaves != Leave::Script);
-            self.arguments = outside;
-            return status;
+            return run::call(self, known, |shell| shell.deeper(&body, &origin, out));
         }
         let first = arguments.first().map_or("", String::as_str);
-        let number = |text: &String| text.parse::<i64>().ok();
         let printed = match paths::name(program) {
-            "export" | "local" | "readonly" | "declare" | "set" | "true" | ":" | "mkdir" | "sleep" => {
-                return Some(true);
-            }
-            "false" => return Some(false),
+            "export" | "set" | "mkdir" | "sleep" => return Some(true),
             "echo" => {
                 let flags =
                     arguments.iter().take_while(|word| matches!(word.as_str(), "-e" | "-n" | "-en" | "-ne")).count();
                 let text = arguments[flags..].join(" ");
                 if arguments[..flags].iter().any(|flag| flag.contains('e')) { unescaped(&text) } else { text }
             }
-            "printf" => formatted(first, &self.capped(arguments.iter().skip(1).cloned(), words::MAX_ELEMENTS)),
-            "expr" => self.sum(&arguments.join(" ")),
-            "seq" => match arguments.iter().map(number).collect::<Option<Vec<i64>>>().as_deref() {
-                Some([last]) => self.sequence(1, *last).join("\n"),
-                Some([first, last] | [first, 1, last]) => self.sequence(*first, *last).join("\n"),
-                _ => words::open("seq"),
-            },
+            "printf" => formatted(first, &capped(self, arguments.iter().skip(1).cloned(), Self::MAX_ELEMENTS)),
+            "expr" => run::subshell(self, |shell| arithmetic::expansion(shell, &arguments.join(" "))),
+            "seq" => builtin::seq(self, arguments).unwrap_or_else(|| words::open("seq")),
             "hostname" if !self.host.is_empty() => self.host.clone(),
             "pwd" => self.working_folder(),
             "dirname" => first.rsplit_once('/').map_or(".", |(folder, _)| folder).to_owned(),
@@ -148,18 +147,9 @@ impl Shell<'_, '_> {
         let operands = behind_options(arguments, &[]);
         match name {
             "cd" | "pushd" => self.folder = paths::within(&self.folder, operands.first().map_or("~", String::as_str)),
-            "let" => return self.count(&arguments.join(" ")),
-            "shift" => self.arguments.iter_mut().filter(|all| !all.is_empty()).for_each(|all| drop(all.remove(0))),
             // All is taken to go well.
             "exit" if arguments.first().is_some_and(|code| code != "0") => return Some(false),
-            "exit" => self.leaves = Some(Leave::Script),
-            "return" => {
-                self.leaves = Some(Leave::Function);
-                return Some(arguments.first().is_none_or(|code| code == "0"));
-            }
-            "break" => self.leaves = Some(Leave::Loop),
-            "continue" => self.leaves = Some(Leave::Round),
-            "read" => return self.read_into(arguments, input),
+            "read" | "mapfile" | "readarray" => return self.read_into(name, arguments, input),
             "eval" => return self.script(&arguments.join(" "), &self.origin.clone(), out),
             "source" | "." => return self.other_script(operands.first()?, None, out),
             "bash" | "sh" | "su" | "runuser" => {
@@ -170,7 +160,10 @@ impl Shell<'_, '_> {
                     (None, _, input) => self.apart(&input?, out),
                 };
             }
-            _ => return self.of_files(program, arguments, input, out),
+            _ => {
+                return builtin::run(self, name, arguments)
+                    .unwrap_or_else(|| self.of_files(program, arguments, input, out));
+            }
         }
         Some(true)
     }
@@ -197,7 +190,7 @@ impl Shell<'_, '_> {
     fn apart(&mut self, script: &Text, out: &mut Text) -> Status {
         let folder = self.folder.clone();
         let status = self.script(&script.plain(), &script.lines.first()?.origin, out);
-        (self.folder, self.leaves) = (folder, None);
+        (self.folder, self.state.jump) = (folder, None);
         status
     }
 
@@ -214,74 +207,24 @@ impl Shell<'_, '_> {
         }
         let Some(arguments) = arguments else {
             let status = self.script(&script.plain(), &script.lines.first()?.origin, out);
-            self.leaves.take_if(|leaves| *leaves == Leave::Function);
+            self.state.jump.take_if(|jump| *jump == Jump::Return);
             return status;
         };
-        let outside = (self.arguments.replace(arguments.to_vec()), self.variables.clone());
-        let status = self.apart(&script, out);
-        (self.arguments, self.variables) = outside;
-        status
+        run::subshell(self, |shell| run::call(shell, Some(arguments.to_vec()), |shell| shell.apart(&script, out)))
     }
 
     /// `read NAME...` and `read -a NAME`, of the first line that comes in.
-    fn read_into(&mut self, arguments: &[String], input: Option<Text>) -> Status {
-        let names = behind_options(arguments, &["-p", "-d", "-t", "-n", "-rp"]);
+    fn read_into(&mut self, command: &str, arguments: &[String], input: Option<Text>) -> Status {
         let line = match (input, &mut self.lines) {
-            (None, Some(lines)) if lines.is_empty() => return Some(false),
+            (None, Some(lines)) if lines.is_empty() => {
+                builtin::read(self, command, arguments, Some(""));
+                return Some(false);
+            }
             (None, Some(lines)) => lines.pop(),
-            (input, _) => {
-                input.filter(|input| !input.has_gap).map(|input| input.plain()).filter(|line| !line.contains('$'))
-            }
+            (input, _) => input.filter(|input| !input.has_gap).map(|input| input.plain()).filter(|line| is_known(line)),
         };
-        let signs =
-            self.variables.remove("IFS").and_then(|mut list| list.pop()).map_or(" \t".to_owned(), |(_, signs)| signs);
-        let Some(line) = line else {
-            names.iter().for_each(|name| drop(self.variables.remove(name)));
-            return None;
-        };
-        let mut values = line.split(|c| signs.contains(c)).filter(|value| !value.is_empty()).map(str::to_owned);
-        if arguments.iter().any(|word| word.starts_with('-') && word.contains('a')) {
-            self.set_list(names.first()?, values);
-        } else {
-            names.iter().for_each(|name| self.set(name, values.next().unwrap_or_default()));
-        }
-        Some(true)
-    }
-
-    /// `((i++))`, `let i+=2`, `((i < 3))`.
-    fn count(&mut self, text: &str) -> Status {
-        let text = text.replace(' ', "").replace("++", "+=1").replace("--", "-=1");
-        let Some((left, right)) =
-            text.split_once('=').filter(|(left, right)| !left.ends_with(['<', '>', '!']) && !right.starts_with('='))
-        else {
-            return self.sum(&text).parse::<i64>().ok().map(|value| value != 0);
-        };
-        let name = left.trim_end_matches(['+', '-', '*']);
-        let value = if name == left { self.sum(right) } else { self.sum(&format!("{left}({right})")) };
-        self.set(name, value);
-        Some(true)
-    }
-
-    fn test(&self, words: &[String]) -> Status {
-        let words: Vec<&str> =
-            words.iter().map(String::as_str).filter(|it| !["[", "[[", "]", "]]", "test"].contains(it)).collect();
-        let negations = words.iter().take_while(|word| **word == "!").count();
-        let holds = match words[negations..] {
-            ["-f" | "-e" | "-s", path] if self.machines.has(&self.host, &paths::within(&self.folder, path)) => true,
-            [text] if !text.contains('$') => !text.is_empty(),
-            [text, sign @ ("==" | "!="), pattern] if !text.contains('$') && pattern.contains('*') => {
-                words::fits(pattern, text) == (sign == "==")
-            }
-            // A text with more than a placeholder in it is not empty.
-            [sign @ ("-z" | "-n"), text] if text.contains('$') && !(text.starts_with('$') && text.ends_with('}')) => {
-                sign == "-n"
-            }
-            ref rest if rest.len() <= 16 => {
-                condition::holds(&rest.iter().map(|word| (*word).to_owned()).collect::<Vec<_>>())?
-            }
-            _ => return None,
-        };
-        Some(holds == negations.is_multiple_of(2))
+        builtin::read(self, command, arguments, line.as_deref());
+        line.map(|_| true)
     }
 }
 
