@@ -100,7 +100,7 @@ fn what_a_script_does_and_is_not_followed_is_said() {
     for part in [
         "a.sh:4: `perl` is not followed",
         "a.sh:5: this changes nothing",
-        "a.sh:6: what is written here",
+        "a.sh:6: the output that is written here",
         "a.sh:7: this condition",
     ] {
         assert_says(&found, part);

@@ -1,11 +1,11 @@
-//! A shell script as words and operators, each with its line.
+//! Splits a shell script into words and operators, each with its line number.
 //!
-//! A grammar of the whole language would refuse a file for one bad line, where the other hundred lines are what somebody wants to
-//! know about. So this reads whatever comes, and only what never ends is an error.
+//! A strict grammar would reject a whole file for one bad line. This lexer accepts almost anything; only an
+//! unterminated quote or bracket, or too many tokens, is an error.
 
 use super::placeholder;
 
-/// Most tokens of a script.
+/// Maximum number of tokens in a script.
 const MAX_TOKENS: usize = 500_000;
 
 /// A word or an operator.
@@ -18,18 +18,18 @@ pub(crate) struct Token {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     Word(Vec<Part>),
-    /// `;`, `;;`, `&`, `&&`, `|`, `||`, `(`, `)`; a line's end is `;`.
+    /// `;`, `;;`, `&`, `&&`, `|`, `||`, `(` or `)`. A newline becomes `;`.
     Operator(&'static str),
 }
 
 /// A part of a word.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Part {
-    /// Text, and whether blanks and stars in it are meant as such.
+    /// Literal text, and whether it is quoted.
     Text(String, bool),
-    /// `$NAME`, `${NAME:-default}` with all that stands behind the name; and whether it stands in quotes.
+    /// `$NAME` or `${NAME:-default}`. `rest` is the text after the name.
     Variable { name: String, rest: String, quoted: bool },
-    /// `$(command)`, and whether it stands in quotes.
+    /// `$(command)`, and whether it is quoted.
     Command(String, bool),
     /// `$((1 + 2))`.
     Arithmetic(String),
@@ -37,20 +37,21 @@ pub(crate) enum Part {
     Array(Vec<Vec<Part>>),
 }
 
-/// What stops the reading: the line, and why.
+/// The line and the message of a lexical error.
 pub(crate) type LexError = (usize, String);
 
-/// The word between `>` and its file that says that the file is appended to.
+/// The word that follows `>` if the redirection appends.
 pub(crate) const APPENDS: &str = ">>";
-/// The word before a file that a command reads.
+/// The word that precedes the file of an input redirection.
 pub(crate) const READS: &str = "<";
 
-/// Reads a script that begins at `line`. Of a file that is written only its name is kept, behind `>`; one that is read is left out.
+/// Tokenises a script that starts at `line`. An output redirection becomes `>` and the file name; an input file is
+/// dropped.
 pub(crate) fn tokens(text: &str, line: usize) -> Result<Vec<Token>, LexError> {
     read(text, line, false)
 }
 
-/// The same for whoever follows what files hold: [`APPENDS`] and [`READS`] are among the words.
+/// Like [`tokens`], but also emits [`APPENDS`] and [`READS`], for callers that track the contents of files.
 pub(crate) fn tokens_with_files(text: &str, line: usize) -> Result<Vec<Token>, LexError> {
     read(text, line, true)
 }
@@ -79,7 +80,7 @@ struct Lexer {
     at: usize,
     line: usize,
     tokens: Vec<Token>,
-    /// Words that end a text which begins with the next line, and the token that holds it.
+    /// Pending here-documents: the delimiter of each, and the index of the token that receives its text.
     heredocs: Vec<(String, usize)>,
     tells_files: bool,
     /// Whether the position is inside `[[ ... ]]`, where operators are words.
@@ -111,7 +112,7 @@ impl Lexer {
     fn run(&mut self) -> Result<(), LexError> {
         while let Some(c) = self.peek(0) {
             if self.tokens.len() > MAX_TOKENS {
-                return Err((self.line, format!("more than {MAX_TOKENS} words")));
+                return Err((self.line, format!("the script has more than {MAX_TOKENS} words")));
             }
             match self.last_literal() {
                 Some("[[") => self.in_test = true,
@@ -154,7 +155,7 @@ impl Lexer {
         Ok(())
     }
 
-    /// `((i++))`, or the head of a loop.
+    /// Reads `((i++))`, or the head of an arithmetic `for`.
     fn arithmetic(&mut self) -> Result<(), LexError> {
         let line = self.line;
         self.next();
@@ -186,9 +187,9 @@ impl Lexer {
         self.tokens.push(Token { line, kind: Kind::Operator(kind) });
     }
 
-    /// `> file`, `2>&1`, `<<EOF`. Where something goes matters only to `echo`, which gets the file as a word behind `>`.
+    /// Reads a redirection such as `> file`, `2>&1` or `<<EOF`.
     fn redirection(&mut self) -> Result<(), LexError> {
-        // The number of the file stands in front as a word of its own.
+        // The file descriptor has already been read as a word.
         let before = self.at.checked_sub(1).and_then(|at| self.chars.get(at));
         if before.is_some_and(char::is_ascii_digit)
             && let Some(Token { kind: Kind::Word(parts), .. }) = self.tokens.last()
@@ -209,7 +210,7 @@ impl Lexer {
             return Ok(());
         }
         if self.peek(0) == Some('(') {
-            // `< <(command)`: what it gives matters only to who reads it into a variable.
+            // `< <(command)`: the output matters only if it is read into a variable.
             self.next();
             let command = self.until_closed(line)?;
             if self.is_reading() {
@@ -248,19 +249,19 @@ impl Lexer {
         Ok(())
     }
 
-    /// Whether the command that is being read puts its input into variables.
+    /// Returns whether the current command reads its input into variables.
     fn is_reading(&self) -> bool {
         let command = self.tokens.iter().rev().take_while(|token| matches!(token.kind, Kind::Word(_)));
         command.filter_map(plain).any(|word| matches!(word.as_str(), "read" | "mapfile" | "readarray"))
     }
 
-    /// `<<< text`, as two words.
+    /// Emits `<<< text` as two words.
     fn here_string(&mut self, line: usize, text: Vec<Part>) {
         let sign = Kind::Word(vec![Part::Text("<<<".to_owned(), true)]);
         self.tokens.extend([Token { line, kind: sign }, Token { line, kind: Kind::Word(text) }]);
     }
 
-    /// Takes the texts that were announced on the line before.
+    /// Reads the here-documents that the previous line opened.
     fn take_heredocs(&mut self) {
         for (end, token) in std::mem::take(&mut self.heredocs) {
             let mut all = String::new();
@@ -306,7 +307,7 @@ impl Lexer {
                         match self.next() {
                             Some('\'') => break,
                             Some(c) => text.push(c),
-                            None => return Err((line, "a quote ' begins here and is never closed".to_owned())),
+                            None => return Err((line, "the single quote that starts here is never closed".to_owned())),
                         }
                     }
                     flush(&mut text, &mut parts, true);
@@ -360,7 +361,7 @@ impl Lexer {
         let mut text = String::new();
         loop {
             match self.next() {
-                None => return Err((line, "a quote ' begins here and is never closed".to_owned())),
+                None => return Err((line, "the single quote that starts here is never closed".to_owned())),
                 Some('\'') => return Ok(text),
                 Some('\\') => match self.next() {
                     Some('n') => text.push('\n'),
@@ -384,7 +385,7 @@ impl Lexer {
                     parts.push(Part::Text(text, true));
                     return Ok(());
                 }
-                None => return Err((line, "a quote \" begins here and is never closed".to_owned())),
+                None => return Err((line, "the double quote that starts here is never closed".to_owned())),
                 Some(c @ ('$' | '`')) => {
                     parts.push(Part::Text(std::mem::take(&mut text), true));
                     parts.push(if c == '$' { self.dollar(line, true)? } else { self.backquoted(line, true)? });
@@ -405,12 +406,12 @@ impl Lexer {
             match self.next() {
                 Some('`') => return Ok(Part::Command(command, quoted)),
                 Some(c) => command.push(c),
-                None => return Err((line, "a command in ` begins here and is never closed".to_owned())),
+                None => return Err((line, "the backquote that starts here is never closed".to_owned())),
             }
         }
     }
 
-    /// What a dollar sign begins.
+    /// Reads an expansion that starts with `$`.
     fn dollar(&mut self, line: usize, quoted: bool) -> Result<Part, LexError> {
         self.next();
         let is_name = super::is_name_char;
@@ -462,13 +463,13 @@ impl Lexer {
         }
     }
 
-    /// All up to the parenthesis that closes the one just read.
+    /// Returns the text up to the parenthesis that closes the one just read.
     fn until_closed(&mut self, line: usize) -> Result<String, LexError> {
         let mut inner = String::new();
         let (mut depth, mut quote) = (0_usize, None);
         loop {
             let Some(c) = self.next() else {
-                return Err((line, "a parenthesis begins here and is never closed".to_owned()));
+                return Err((line, "the parenthesis that opens here is never closed".to_owned()));
             };
             match (quote, c) {
                 (Some(open), c) if open == c => quote = None,
@@ -483,7 +484,7 @@ impl Lexer {
     }
 }
 
-/// A word without anything to fill in.
+/// Returns the text of a word that contains no expansion.
 pub(crate) fn plain(token: &Token) -> Option<String> {
     let Kind::Word(parts) = &token.kind else { return None };
     fn text(part: &Part) -> Option<&str> {
@@ -493,7 +494,7 @@ pub(crate) fn plain(token: &Token) -> Option<String> {
 }
 
 #[test]
-fn words_are_those_of_a_shell() {
+fn words_are_split_as_in_a_shell() {
     let show = |text: &str| -> Vec<String> {
         let show = |token: &Token| match &token.kind {
             Kind::Operator(operator) => (*operator).to_owned(),
@@ -515,7 +516,7 @@ fn words_are_those_of_a_shell() {
 }
 
 #[test]
-fn files_that_are_read_or_appended_to_are_told_to_whoever_asks() {
+fn input_and_append_redirections_are_kept_on_request() {
     let words = |tokens: Vec<Token>| tokens.iter().filter_map(plain).collect::<Vec<_>>();
     let script = "envsubst <in >>out; echo '>>' >new";
     assert_eq!(words(tokens(script, 1).unwrap()), ["envsubst", ">", "out", "echo", ">>", ">", "new"]);

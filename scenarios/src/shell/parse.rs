@@ -1,17 +1,17 @@
-//! Lists of commands and what decides about them. Whatever is not closed ends with the script.
+//! Parses tokens into a syntax tree. A construct that is not closed ends with the script.
 
 use super::command::literal;
 use super::lex::{Kind, Part, Token, plain};
 
-/// Deepest nesting.
+/// Maximum nesting depth of compound commands.
 const MAX_DEPTH: usize = 60;
 
-/// A command, or several under one head.
+/// A pipeline or a compound command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Node {
     /// Commands joined by `|`.
     Pipeline(Vec<Simple>),
-    /// The second one where the first one succeeded (`&&`) or, if `or`, failed.
+    /// `first && second`, or `first || second` if `or`.
     Then {
         first: Box<Self>,
         second: Box<Self>,
@@ -21,7 +21,7 @@ pub(crate) enum Node {
     Group(Vec<Self>),
     /// `( ... )`.
     Subshell(Vec<Self>),
-    /// With `&` behind it.
+    /// `command &`.
     Background(Box<Self>),
     For {
         name: String,
@@ -81,20 +81,20 @@ pub(crate) fn ungrouped(body: &[Node]) -> &[Node] {
     if let [Node::Group(inner) | Node::Subshell(inner)] = body { inner } else { body }
 }
 
-/// One command.
+/// A simple command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Simple {
     pub line: usize,
     pub words: Vec<Vec<Part>>,
 }
 
-/// Puts tokens together.
+/// Parses a script. The error holds a line and a message.
 pub(crate) fn parse(tokens: &[Token]) -> Result<Vec<Node>, (usize, String)> {
     let mut parser = Parser { tokens, at: 0, depth: 0 };
     let mut nodes = Vec::new();
     while parser.at < tokens.len() {
         nodes.extend(parser.list(&[])?);
-        // A closing word that closes nothing.
+        // Skip an unmatched closing token.
         parser.at += 1;
     }
     Ok(nodes)
@@ -134,12 +134,12 @@ impl Parser<'_> {
         is_next
     }
 
-    /// Commands up to one of these words, to a parenthesis or `;;`.
+    /// Parses commands up to one of the words in `ends`, a `)` or `;;`.
     fn list(&mut self, ends: &[&str]) -> Result<Vec<Node>, (usize, String)> {
         self.depth += 1;
         if self.depth > MAX_DEPTH {
             let line = self.tokens.get(self.at).map_or(1, |token| token.line);
-            return Err((line, format!("commands stand in one another more than {MAX_DEPTH} deep")));
+            return Err((line, format!("commands are nested more than {MAX_DEPTH} deep")));
         }
         let mut nodes = Vec::new();
         loop {
@@ -209,13 +209,13 @@ impl Parser<'_> {
         let name = self.word().unwrap_or_default();
         self.at += 1;
         self.skip(&["(", ")", ";"]);
-        // A body is a group; anything else in its place could begin yet another function.
+        // Only a group is accepted as the body: another function definition here would recurse without limit.
         let is_group = self.is_word("{") || self.operator() == Some("(");
         let body = if is_group { vec![self.node()?] } else { Vec::new() };
         Ok(Node::Function { name, body })
     }
 
-    /// `do ... done`.
+    /// Parses `do ... done`.
     fn body(&mut self) -> Result<Vec<Node>, (usize, String)> {
         self.skip(&[";"]);
         self.skip_word("do");

@@ -93,8 +93,9 @@ fn conditional(shell: &mut impl Interpreter, arms: &[IfArm], otherwise: &[Node])
         }
         let status = if holds.is_some() { shell.run_all(body) } else { shell.run_assumed_arm(body) };
         for (condition, body) in &arms[index + 1..] {
-            shell.skip(condition);
+            // The body comes first, since an interpreter may examine each line only once.
             shell.skip(body);
+            shell.skip(condition);
         }
         shell.skip(otherwise);
         return status;

@@ -1,4 +1,4 @@
-//! Who carries out a command, where, and when.
+//! Dispatches each command to its handler, and unwraps `sudo`, `ssh`, `docker exec` and similar wrappers.
 
 use models::time::Span;
 
@@ -7,7 +7,7 @@ use crate::experiments::netem::variable;
 use crate::experiments::units::seconds;
 use crate::shell::{Interpreter, is_name};
 
-/// Commands by which a file is known as a script.
+/// Commands that identify a file as an experiment script.
 pub(super) const KNOWN: &[&str] = &[
     "tc",
     "iptables",
@@ -34,17 +34,17 @@ pub(super) const KNOWN: &[&str] = &[
     "oc",
 ];
 
-/// How long a pause is taken to last that the script does not tell.
+/// Assumed duration of a `sleep` whose argument is unknown.
 const UNKNOWN_PAUSE: Span = Span::from_secs(60);
 
-/// Where the command runs that stands behind another one, and its first word.
+/// The host, container or pod in which a wrapped command runs, and the index of its first word.
 struct Place {
     name: String,
     rest: usize,
 }
 
 impl Shell {
-    /// Carries out one command.
+    /// Simulates one command.
     pub(super) fn command(&mut self, line: usize, words: &[String]) -> Result {
         let Some(name) = words.first() else { return Ok(Done::Aside) };
         let name = name.rsplit('/').next().unwrap_or(name);
@@ -108,12 +108,11 @@ impl Shell {
             "toxiproxy-cli" => tools::toxiproxy(self, line, rest),
             "curl" => tools::curl(self, line, rest),
             "firewall-cmd" | "ufw" => Err(Refusal::unmodelled(format!(
-                "`{name}` is not read; say the same with `iptables` or `nft`. Stopping a firewall is no cut"
+                "`{name}` is not supported; use `iptables` or `nft`. Stopping a firewall does not partition the \
+                 network"
             ))),
             _ if name.starts_with("kafka-metadata-shell") => match option(rest, &["--bootstrap-server"]) {
-                Some(_) => Err("`kafka-metadata-shell` asks no server: it reads a file (`--snapshot`). Who the controller is says \
-                                `kafka-metadata-quorum.sh --bootstrap-server HOST:9092 describe --status`"
-                    .into()),
+                Some(_) => Err("`kafka-metadata-shell` reads a file (`--snapshot`) and cannot query a server. To find the controller, use `kafka-metadata-quorum.sh --bootstrap-server HOST:9092 describe --status`".into()),
                 None => Ok(Done::Aside),
             },
             _ if self.is_other_script(&words[0]) => self.other_script(line, words),
@@ -121,7 +120,7 @@ impl Shell {
         }
     }
 
-    /// What stands behind the options of a command such as `sudo`, and behind settings of variables.
+    /// Runs the command that follows the options and variable assignments of a wrapper such as `sudo`.
     fn behind_options(&mut self, line: usize, words: &[String], with_value: &[&str]) -> Result {
         let mut at = 0;
         while let Some(word) = words.get(at) {
@@ -141,7 +140,7 @@ impl Shell {
         self.command(line, rest)
     }
 
-    /// `bash -c TEXT`, or with a text behind `<<`.
+    /// Runs `bash -c TEXT`, `bash <<END` or `bash FILE`.
     fn script(&mut self, line: usize, words: &[String]) -> Result {
         if let Some(text) = behind(words, "<<") {
             return self.inner(line + 1, text);
@@ -169,7 +168,7 @@ impl Shell {
         let rest = words.get(place.rest..).unwrap_or_default();
         let done = match behind(rest, "<<").or_else(|| behind(words, "<<")) {
             Some(text) => self.inner(line + 1, text),
-            // A whole command in quotes is one word.
+            // A quoted command line arrives as one word.
             None if rest.len() == 1 => self.inner(line, &rest[0]),
             None => self.command(line, rest),
         };
@@ -180,7 +179,7 @@ impl Shell {
     fn sleep(&mut self, words: &[String]) -> Result {
         let mut all = Span::ZERO;
         for word in words.iter().take_while(|word| !matches!(word.as_str(), ">" | "<<")) {
-            // `sleep 1d` is as long as anybody wants to look at.
+            // A sleep of a day or more only keeps the script alive.
             if word == "infinity" || word.ends_with('d') {
                 return Ok(Done::Aside);
             }
@@ -190,7 +189,8 @@ impl Shell {
                     all += UNKNOWN_PAUSE;
                     let (name, value) = (variable(word), if word.starts_with("$((") { "VALUE" } else { "SECONDS" });
                     self.differs(format!(
-                        "nothing says how long `{word}` is: a minute is assumed; `--set {name}={value}` says it",
+                        "the duration `{word}` is unknown; assuming 1 minute. Specify it with `--set \
+                         {name}={value}`",
                     ));
                 }
                 None => return Err(format!("`sleep {word}`: expected seconds, or a number with s, m or h").into()),
@@ -201,13 +201,13 @@ impl Shell {
     }
 }
 
-/// The word behind another one.
+/// Returns the word that follows `word`.
 pub(super) fn behind<'a>(words: &'a [String], word: &str) -> Option<&'a str> {
     let at = words.iter().position(|other| other == word)?;
     words.get(at + 1).map(String::as_str)
 }
 
-/// The value of an option, as `--name VALUE`, `--name=VALUE` or `-nVALUE`.
+/// Returns the value of an option written as `--name VALUE` or `--name=VALUE`.
 pub(super) fn option<'a>(words: &'a [String], names: &[&str]) -> Option<&'a str> {
     words.iter().enumerate().find_map(|(at, word)| {
         if names.contains(&word.as_str()) {
@@ -218,7 +218,7 @@ pub(super) fn option<'a>(words: &'a [String], names: &[&str]) -> Option<&'a str>
     })
 }
 
-/// Words that are neither options nor values of these options.
+/// Returns the words that are neither options nor values of the options in `with_value`.
 pub(super) fn operands<'a>(words: &'a [String], with_value: &[&str]) -> Vec<&'a str> {
     let mut operands = Vec::new();
     let mut words = words.iter().take_while(|word| !matches!(word.as_str(), ">" | "<<"));
@@ -232,7 +232,7 @@ pub(super) fn operands<'a>(words: &'a [String], with_value: &[&str]) -> Vec<&'a 
     operands
 }
 
-/// Where the command that stands behind runs: in another machine, container or pod.
+/// Returns the host, container or pod in which a wrapper runs its command.
 fn place(name: &str, words: &[String]) -> Option<Place> {
     let from = |start: usize, with_value: &[&str]| -> Option<usize> {
         let mut at = start;

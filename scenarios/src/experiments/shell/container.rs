@@ -10,10 +10,10 @@ use crate::experiments::timeline::Effect;
 use crate::experiments::units::seconds;
 use crate::fault::Fault;
 
-/// How long `docker stop` waits before it kills.
+/// Default time between SIGTERM and SIGKILL for `docker stop`.
 const GRACE: Span = Span::from_secs(10);
 
-/// Carries out a command.
+/// Simulates a container command.
 pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) -> Result {
     let with_value = [
         "-f",
@@ -32,7 +32,7 @@ pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) 
         "--ip",
         "--alias",
     ];
-    // `-f` names a file for compose, and needs no value elsewhere.
+    // `-f` takes a file name for compose, and no value otherwise.
     let is_compose = name == "docker-compose" || words.first().is_some_and(|word| word == "compose");
     let with_value = if is_compose { &with_value[..] } else { &with_value[1..] };
     let mut operands = operands(words, with_value).into_iter().peekable();
@@ -63,12 +63,12 @@ pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) 
         };
     }
     let grace = match option(words, &["-t", "--time", "--timeout"]) {
-        Some(text) => seconds(text).ok_or_else(|| format!("`{text}` is no number of seconds"))?,
+        Some(text) => seconds(text).ok_or_else(|| format!("`{text}` is not a number of seconds"))?,
         None => GRACE,
     };
     if rest.is_empty() {
-        // The whole file: it begins or ends the cluster, not a fault.
-        return if compose { Ok(Done::Aside) } else { Err(format!("`{name} {verb}` of which container?").into()) };
+        // Without a service name, compose starts or stops the whole cluster, which is not a fault.
+        return if compose { Ok(Done::Aside) } else { Err(format!("`{name} {verb}` needs a container name").into()) };
     }
     for name in rest {
         let whom = Whom::named(super::process::meant(&name));
@@ -97,7 +97,7 @@ pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) 
     Ok(Done::Taken)
 }
 
-/// `docker network disconnect NETWORK CONTAINER`
+/// Simulates `docker network disconnect NETWORK CONTAINER` and `connect`.
 fn network(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     let (Some(verb), Some(container)) = (words.first(), words.get(2)) else { return Ok(Done::Aside) };
     let whom = Whom::named(super::process::meant(container));
@@ -113,7 +113,7 @@ fn network(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     Ok(Done::Taken)
 }
 
-/// Whether an option of `docker run` stands for itself.
+/// Returns whether an option of `docker run` takes no value.
 fn is_switch(word: &str) -> bool {
     let long = ["--rm", "--detach", "--interactive", "--tty", "--privileged", "--init", "--read-only", "--quiet"];
     let letters = word.strip_prefix('-').filter(|letters| !letters.starts_with('-'));
@@ -121,7 +121,7 @@ fn is_switch(word: &str) -> bool {
         || letters.is_some_and(|letters| !letters.is_empty() && letters.chars().all(|c| "ditPq".contains(c)))
 }
 
-/// Where the image stands behind `docker run` and its options.
+/// Returns the index of the image name in a `docker run` command.
 fn image(words: &[String]) -> Option<usize> {
     let mut at = words.iter().position(|word| word == "run")? + 1;
     while let Some(word) = words.get(at).filter(|word| word.starts_with('-')) {
@@ -130,7 +130,7 @@ fn image(words: &[String]) -> Option<usize> {
     (at < words.len()).then_some(at)
 }
 
-/// `docker run --net container:kafka1 IMAGE tc ...`: a command in somebody else's network.
+/// Simulates a helper container, such as `docker run --net container:kafka1 IMAGE tc ...`.
 fn helper(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     let network = option(words, &["--net", "--network"]).and_then(|network| network.strip_prefix("container:"));
     if let Some(image) = image(words).filter(|at| words[*at].contains("pumba")) {
@@ -138,13 +138,13 @@ fn helper(shell: &mut Shell, line: usize, words: &[String]) -> Result {
         let typed = typed.strip_prefix(&["pumba".to_owned()]).unwrap_or(typed);
         let now = shell.timeline.now;
         let done = super::tools::pumba(shell, line, typed);
-        // A container in the background takes the script no time.
+        // A detached container does not block the script.
         if words[..image].iter().any(|word| is_switch(word) && (word == "--detach" || word.contains('d'))) {
             shell.timeline.now = now;
         }
         return done;
     }
-    // Toxiproxy may be told by a container beside it.
+    // A helper container may call Toxiproxy.
     let asks = words.iter().position(|word| matches!(word.as_str(), "curl" | "toxiproxy-cli"));
     if let Some(asks) = asks.filter(|_| words.iter().any(|word| word.contains("/proxies") || word == "toxic")) {
         return shell.command(line, &words[asks..]);

@@ -1,4 +1,4 @@
-//! Disks: files that fill them, limits of control groups, load.
+//! Disk and CPU faults: large files, cgroup I/O limits and `stress`.
 
 use models::time::Span;
 
@@ -10,12 +10,12 @@ use crate::experiments::units::{seconds, size};
 use crate::fault::Fault;
 use crate::units::show_size;
 
-/// From here on a file is meant to fill a disk.
+/// Minimum size of a file that is assumed to fill the disk.
 const LARGE: u64 = 1 << 30;
-/// What an input waits for on a machine whose cores are all busy.
+/// Added processing delay per input on a host whose CPUs are saturated.
 const BUSY: Span = Span::from_ms(1);
 
-/// Carries out a command.
+/// Simulates a disk or load command.
 pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) -> Result {
     match name {
         "fallocate" => {
@@ -73,19 +73,21 @@ pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) 
 fn fill(shell: &mut Shell, line: usize, file: &str, length: &str) -> Result {
     let known = size(length);
     if !length.contains('$') && known.is_none() {
-        return Err(format!("`{length}` is no size; expected such as 50G").into());
+        return Err(format!("`{length}` is not a size; expected a value such as 50G").into());
     }
     if let Some(bytes) = known.filter(|bytes| *bytes < LARGE) {
-        return Err(Refusal::unmodelled(format!("{} fill no disk", show_size(bytes))));
+        return Err(Refusal::unmodelled(format!("{} is too small to fill a disk", show_size(bytes))));
     }
-    // `$(($(df ...) - 4096))`: all that is free but this.
+    // `$(($(df ...) - 4096))`: all free space except that amount.
     let but = length.contains("df ").then(|| length.rsplit_once(" - ")).flatten();
     let leave: Option<u64> = but.and_then(|(_, rest)| rest.trim_end_matches(')').trim().parse().ok());
     match known {
         _ if length.contains("df ") => {}
-        Some(bytes) => shell
-            .differs(format!("the disk is full from then on: how much {} leave depends on the disk", show_size(bytes))),
-        None => shell.differs("the disk is full from then on"),
+        Some(bytes) => shell.differs(format!(
+            "assuming that the disk is full from then on; the space left after {} depends on the disk",
+            show_size(bytes)
+        )),
+        None => shell.differs("assuming that the disk is full from then on"),
     }
     let effect = Effect {
         fault: Fault::FillDisk { host: NO_HOST, leave: leave.unwrap_or(0) },
@@ -97,18 +99,23 @@ fn fill(shell: &mut Shell, line: usize, file: &str, length: &str) -> Result {
     Ok(Done::Taken)
 }
 
-/// `stress --cpu 4 --timeout 60s`
+/// Simulates `stress --cpu 4 --timeout 60s`.
 fn stress(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     let duration = match option(words, &["-t", "--timeout"]) {
-        Some(text) => seconds(text).ok_or_else(|| format!("`{text}` is no length of time"))?,
+        Some(text) => {
+            seconds(text).ok_or_else(|| format!("`{text}` is not a duration; expected a value such as 60s"))?
+        }
         None => Span::from_secs(60),
     };
     if option(words, &["-c", "--cpu", "--matrix"]).is_none() {
         return Err(Refusal::unmodelled(
-            "load on memory and disks is not modelled; `slow-disk` and `limit-disk` say what comes of it",
+            "memory and disk load is not simulated; use `slow-disk` or `limit-disk` for its effect",
         ));
     }
-    shell.differs(format!("each input takes {} longer on the busy machine", crate::units::show_span(BUSY)));
+    shell.differs(format!(
+        "CPU load is simulated as {} of added processing time per input",
+        crate::units::show_span(BUSY)
+    ));
     let fault = Fault::Cpu { process: NO_PROCESS, delay: BUSY };
     let effect = Effect { fault, whom: Whom::named(&shell.here), toward: Whom::default() };
     shell.timeline.once(effect, duration, line);
@@ -116,14 +123,14 @@ fn stress(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     Ok(Done::Taken)
 }
 
-/// `echo "8:0 wbps=1048576" > /sys/fs/cgroup/.../io.max`, `echo b > /proc/sysrq-trigger`
+/// Simulates `echo "8:0 wbps=1048576" > /sys/fs/cgroup/.../io.max` and `echo b > /proc/sysrq-trigger`.
 fn write(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     let Some(file) = behind(words, ">") else { return Ok(Done::Aside) };
     let text = words.iter().take_while(|word| *word != ">").cloned().collect::<Vec<_>>().join(" ");
     let here = Whom::named(&shell.here);
     if file == "/proc/sysrq-trigger" && (text == "b" || text == "c" || text == "o") {
         let fault = Fault::HostCrash { host: NO_HOST, unsynced: crate::fault::Unsynced::Torn };
-        shell.differs("the machine is back after a minute");
+        shell.differs("assuming that the host is back after 1 minute");
         shell.timeline.once(Effect { fault, whom: here, toward: Whom::default() }, Span::from_secs(60), line);
         return Ok(Done::Taken);
     }
@@ -133,9 +140,10 @@ fn write(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     if file == "/sys/fs/cgroup/io.max" {
         shell.remark(
             Severity::Error,
-            "the root control group has no io.max, so this fails: write it into that of the service, such as /sys/fs/cgroup/system.slice/kafka.service/io.max",
+            "this fails because the root cgroup has no io.max; write to the service's cgroup, such as \
+             /sys/fs/cgroup/system.slice/kafka.service/io.max",
         );
-        shell.differs("taken as if it were the group of the service");
+        shell.differs("treated as the service's cgroup");
     }
     let value =
         |name: &str| -> Option<u64> { text.split_whitespace().find_map(|word| word.strip_prefix(name))?.parse().ok() };

@@ -1,4 +1,4 @@
-//! What a colleague would ask about a script as a whole.
+//! Warnings about a script as a whole.
 
 use models::time::Span;
 
@@ -9,7 +9,7 @@ use crate::shell::parse::{Node, Simple, ungrouped};
 use crate::shell::run;
 
 impl Shell {
-    /// Says so where a function answers the same whatever happens.
+    /// Warns if the function `name` always prints the same result.
     pub(super) fn doubt(&mut self, name: &str) {
         let Some(body) = self.functions.get(name) else { return };
         let [Node::Pipeline(commands)] = ungrouped(body) else { return };
@@ -21,19 +21,19 @@ impl Shell {
             && (is_number(answer) || name.contains("check"))
             && !answer.contains('$')
         {
-            let text = format!("`{name}` answers `{answer}` whatever happens: a check that asks it cannot fail");
+            let text = format!("`{name}` always prints `{answer}`, so a check that uses it cannot fail");
             let remarks = vec![Remark { severity: Severity::Warning, text }];
             self.steps.push(Step { line, words: words.join(" "), verdict: Verdict::Aside, remarks });
         }
     }
 
-    /// Tells what a script that takes its time leaves behind.
+    /// Warns about faults that are still active when a timed script ends.
     pub(super) fn miss_the_end(&mut self) {
         if self.timeline.now == Span::ZERO {
             return;
         }
         for (line, words) in self.timeline.lasting() {
-            let text = "nothing in the script undoes this: it stays when the script is over".to_owned();
+            let text = "the script never undoes this fault, so it remains after the script ends".to_owned();
             let remark = Remark { severity: Severity::Warning, text };
             let step = self.steps.iter_mut().find(|step| step.line == line && step.words == words);
             step.into_iter().for_each(|step| step.remarks.push(remark.clone()));

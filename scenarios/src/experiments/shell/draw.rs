@@ -1,17 +1,17 @@
-//! Who is drawn. A script that puts one of several into a variable means the same one wherever it names that.
+//! Random targets. A target that is picked once and stored in a variable is the same wherever the variable is used.
 
 use std::collections::BTreeMap;
 
 use crate::experiments::step::{Hit, Pick};
 
-/// What draws.
+/// Commands and variables that make a random choice.
 const DRAWS: &[&str] = &["shuf", "sort -R", "sort --random-sort", "RANDOM"];
-/// What stands before the number of a draw.
+/// Prefix of the number that identifies a random pick.
 const MARK: char = '#';
-/// Longest command that is looked at: values may grow, and change again and again.
+/// Maximum length of a value that is examined, since a loop may reassign a growing value many times.
 const MAX_LENGTH: usize = 2_000;
 
-/// The value of a variable; one that a command draws gets a number, by which it is known again.
+/// Tags `value` with `number` if it is an untagged command that makes a random pick.
 pub(super) fn numbered(value: String, number: usize) -> String {
     if value.len() > MAX_LENGTH {
         return value;
@@ -23,13 +23,13 @@ pub(super) fn numbered(value: String, number: usize) -> String {
     }
 }
 
-/// The number of the draw that a command is.
+/// Returns the number with which a command is tagged.
 pub(super) fn number_of(command: &str) -> Option<&str> {
     let (_, last) = command.trim_end_matches(')').rsplit_once(' ')?;
     last.strip_prefix(MARK).filter(|number| !number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
-/// The same without numbers, as people wrote it.
+/// Removes the tags from a text.
 pub(super) fn plain(text: &str) -> String {
     let mut parts = text.split(" #");
     let mut plain = parts.next().unwrap_or_default().to_owned();
@@ -44,13 +44,15 @@ pub(super) fn plain(text: &str) -> String {
     plain
 }
 
-/// A name with the number of its draw.
+/// Appends the tag of `command`, if it has one, to `name`.
 pub(super) fn named(name: &str, command: &str) -> String {
     number_of(command).map_or_else(|| name.to_owned(), |number| format!("{name}{MARK}{number}"))
 }
 
-/// Takes the numbers away again. Who is drawn once and hit again is the first one each time: each fault of a schedule draws by itself.
-/// The lines and words of those hits.
+/// Removes the tags from the targets of faults.
+///
+/// Each fault of a schedule picks its target independently, so a pick that several faults share is replaced by the
+/// first candidate. Returns the line and the command of those faults.
 pub(super) fn settle(hits: &mut [Hit]) -> Vec<(usize, String)> {
     let of = |hit: &Hit| -> Option<String> {
         let names = hit.whom.names.iter().chain(&hit.toward.names);
@@ -71,7 +73,7 @@ pub(super) fn settle(hits: &mut [Hit]) -> Vec<(usize, String)> {
                 is_drawn |= name.ends_with(&end);
                 name.truncate(name.strip_suffix(&end).unwrap_or(name).len());
             }
-            // One of all has no name but its number.
+            // A pick among all processes has only its tag as a name.
             whom.names.retain(|name| !name.is_empty());
             if let (true, true, Pick::Some(drawn)) = (is_drawn, is_hit_again, whom.pick) {
                 whom.pick = Pick::First(drawn);
@@ -85,7 +87,7 @@ pub(super) fn settle(hits: &mut [Hit]) -> Vec<(usize, String)> {
 }
 
 #[test]
-fn numbers_come_and_go() {
+fn tags_are_added_once_and_removed() {
     let value = numbered("$(kubectl get pods -o name | shuf -n 1)".to_owned(), 7);
     assert_eq!(value, "$(kubectl get pods -o name | shuf -n 1 #7)");
     assert_eq!((number_of(&value), numbered(value.clone(), 8)), (Some("7"), value.clone()));

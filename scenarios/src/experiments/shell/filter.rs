@@ -1,4 +1,4 @@
-//! What a machine's packet filter does, whichever tool wrote its rules.
+//! A host's packet filter, shared by `iptables` and `nft`.
 
 use super::run::LimitLog;
 use crate::experiments::step::Whom;
@@ -7,68 +7,68 @@ use crate::fault::{Fault, LostRoute, Mode, Ports, Route};
 use crate::netem::Netem;
 use crate::units::Share;
 
-/// Deepest jumps from chain to chain.
+/// Maximum depth of jumps between chains.
 const MAX_JUMPS: usize = 16;
-/// Most rules that a packet meets.
+/// Maximum number of rules that are evaluated per hook.
 const MAX_RULES: usize = 10_000;
 
-/// The rules of a machine, in order.
+/// The rules of a host, in order.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Filter {
     pub rules: Vec<Rule>,
-    /// Chains whose last word is to drop.
+    /// Chains whose policy is DROP.
     pub closed: Vec<String>,
 }
 
-/// A rule.
+/// A filter rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Rule {
-    /// `INPUT`, `OUTPUT`, `FORWARD` or one of somebody's own.
+    /// `INPUT`, `OUTPUT`, `FORWARD` or a user-defined chain.
     pub chain: String,
-    /// How it is written, so that it can be found again.
+    /// The normalised text, by which a delete finds the rule.
     pub text: String,
     pub matches: Matches,
     pub verdict: Verdict,
     pub line: usize,
 }
 
-/// Which packets a rule means.
+/// The packets that a rule matches.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Matches {
     pub source: Vec<String>,
     pub destination: Vec<String>,
     pub ports: Ports,
-    /// This share of them, by chance.
+    /// The probability of a match.
     pub share: Option<Share>,
-    /// Those that begin a connection.
+    /// Whether only packets that open a connection match.
     pub new_only: bool,
-    /// Those of connections that are there.
+    /// Whether packets of established connections are selected.
     pub established: bool,
-    /// Those that are larger.
+    /// Only packets above this size match.
     pub above: Option<u32>,
 }
 
-/// What becomes of the packets.
+/// The action of a rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Verdict {
     Accept,
     Drop,
-    /// An ICMP message goes back.
+    /// Replies with an ICMP error.
     Reject,
-    /// A RST goes back.
+    /// Replies with a TCP RST.
     Reset,
     Jump(String),
-    /// Nothing that matters here.
+    /// Has no effect on delivery.
     Pass,
 }
 
 impl Filter {
-    /// The rule that is written so.
+    /// Returns the index of the rule with this chain and text.
     pub(super) fn find(&self, chain: &str, text: &str) -> Option<usize> {
         self.rules.iter().position(|rule| rule.chain == chain && rule.text == text)
     }
 
-    /// What all rules together do on the machine `here`.
+    /// Returns the faults that the rules cause on the host `here`.
     pub(super) fn effects(&self, here: &str, limits: &LimitLog) -> Vec<Effect> {
         let mut effects = Vec::new();
         for hook in ["INPUT", "OUTPUT", "FORWARD"] {
@@ -98,11 +98,11 @@ struct Reading<'a> {
     limits: &'a LimitLog,
     hook: &'a str,
     effects: &'a mut Vec<Effect>,
-    /// What was accepted further up.
+    /// The matches of earlier ACCEPT rules.
     spared: Vec<&'a Matches>,
-    /// Nothing gets past a rule that means everything.
+    /// Whether a terminating rule has matched all packets.
     over: bool,
-    /// Rules that are still looked at: chains may jump to one another.
+    /// Remaining number of rules to evaluate, since chains may jump to one another.
     left: usize,
 }
 

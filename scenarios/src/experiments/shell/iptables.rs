@@ -8,7 +8,7 @@ use crate::experiments::step::Severity;
 use crate::experiments::units::fraction;
 use crate::units::Share;
 
-/// Targets that do nothing to a packet that matters here.
+/// Targets that have no effect on delivery.
 const HARMLESS: &[&str] =
     &["LOG", "NFLOG", "MARK", "CONNMARK", "RETURN", "CLASSIFY", "TCPMSS", "COUNTER", "CT", "NOTRACK"];
 
@@ -19,12 +19,14 @@ enum What {
     Delete,
 }
 
-/// Carries out a command; `name` is the tool.
+/// Simulates an `iptables` or `ip6tables` command.
 pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) -> Result {
     let words: Vec<String> = words.iter().take_while(|word| !matches!(word.as_str(), ">" | "<<")).cloned().collect();
     let table = super::command::option(&words, &["-t", "--table"]).unwrap_or("filter").to_owned();
     if !matches!(table.as_str(), "filter" | "raw" | "mangle") {
-        return Err(Refusal::unmodelled(format!("the table `{table}` rewrites addresses; only dropping is modelled")));
+        return Err(Refusal::unmodelled(format!(
+            "the `{table}` table rewrites addresses; only dropping packets is simulated"
+        )));
     }
     let state = format!("filter:{}", shell.here);
     let mut filter = shell.filters.get(&state).cloned().unwrap_or_default();
@@ -73,7 +75,7 @@ pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) 
             filter.closed.retain(|closed| *closed != chain);
             if words.get(action + 2).is_some_and(|policy| policy == "DROP") {
                 shell.warn(format!(
-                    "with `-P {chain} DROP` everything stops that no rule accepts, your own ssh included"
+                    "`-P {chain} DROP` blocks all traffic that no rule accepts, including your own ssh session"
                 ));
                 filter.closed.push(chain);
             }
@@ -92,7 +94,7 @@ pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) 
         _ => return Ok(Done::Aside),
     }
     if name.starts_with("ip6") {
-        shell.differs("the simulated network knows no IPv6: the rule counts for all packets");
+        shell.differs("the simulated network has no IPv6, so the rule applies to all packets");
     }
     let effects = filter.effects(&shell.here, &shell.limits);
     shell.timeline.set(&state, effects, line);
@@ -104,7 +106,8 @@ fn flush(shell: &mut Shell, filter: &mut Filter, chain: Option<&str>) {
     let is_own = chain.is_some_and(|chain| !matches!(chain, "INPUT" | "OUTPUT" | "FORWARD"));
     if !is_own {
         shell.warn(
-            "`-F` flushes everybody's rules, those of Docker, Kubernetes and your firewall too: delete the experiment's rules one by one with `-D`, or put them into a chain of their own",
+            "`-F` also flushes the rules of Docker, Kubernetes and your firewall; delete the experiment's rules \
+             one by one with `-D`, or put them in their own chain",
         );
     }
     filter.rules.retain(|rule| chain.is_some_and(|chain| rule.chain != chain));
@@ -126,7 +129,9 @@ fn change(
             filter.rules.iter().enumerate().filter(|(_, rule)| rule.chain == chain).nth(number.saturating_sub(1));
         match place.map(|(index, _)| index) {
             Some(index) => drop(filter.rules.remove(index)),
-            None => shell.warn(format!("the script has no rule {number} in {chain}: this deletes somebody else's")),
+            None => {
+                shell.warn(format!("the script added no rule {number} to {chain}, so this deletes an unrelated rule"))
+            }
         }
         return Ok(());
     }
@@ -143,11 +148,14 @@ fn change(
             None => {
                 let like = filter.rules.iter().find(|rule| rule.chain == chain && rule.matches == matches);
                 let hint = like.map(|rule| {
-                    format!("; the one of line {} is written otherwise, and `-D` wants the same words", rule.line)
+                    format!(
+                        "; the rule on line {} is written differently, and `-D` needs the same arguments",
+                        rule.line
+                    )
                 });
                 shell.remark_on_state(
                     Severity::Warning,
-                    format!("there is nothing to delete: no such rule is in {chain}{}", hint.unwrap_or_default()),
+                    format!("there is nothing to delete: {chain} has no such rule{}", hint.unwrap_or_default()),
                 );
             }
         }
@@ -155,7 +163,7 @@ fn change(
     }
     judge(shell, filter, what, &chain, &matches, &verdict);
     if filter.find(&chain, &text).is_some() && verdict != Verdict::Pass {
-        shell.remark_on_state(Severity::Warning, "the same rule is there already: each `-D` removes one copy only");
+        shell.remark_on_state(Severity::Warning, "the same rule already exists, and each `-D` removes only one copy");
     }
     let rule = Rule { chain, text, matches, verdict, line };
     if what == What::Insert {
@@ -166,7 +174,7 @@ fn change(
     Ok(())
 }
 
-/// What a colleague would say about a new rule.
+/// Warns about common mistakes in a new rule.
 fn judge(shell: &mut Shell, filter: &Filter, what: What, chain: &str, matches: &Matches, verdict: &Verdict) {
     if !matches!(verdict, Verdict::Drop | Verdict::Reject | Verdict::Reset) {
         return;
@@ -175,7 +183,10 @@ fn judge(shell: &mut Shell, filter: &Filter, what: What, chain: &str, matches: &
     if all && matches.share.is_none() && matches!(chain, "INPUT" | "OUTPUT") {
         shell.remark(
             Severity::Warning,
-            format!("this rule drops everything in {chain}, your own ssh too: you cannot undo it from where you sit. Name the peers (`-s`, `-d`) or spare port 22"),
+            format!(
+                "this rule drops everything in {chain}, including your own ssh session, so you cannot undo it \
+                 remotely. Specify the peers (`-s`, `-d`) or exempt port 22"
+            ),
         );
     }
     let accepting = filter.rules.iter().find(|rule| {
@@ -184,11 +195,11 @@ fn judge(shell: &mut Shell, filter: &Filter, what: What, chain: &str, matches: &
             && (rule.matches == *matches || rule.matches == Matches::default())
     });
     if let (What::Append, Some(rule)) = (what, accepting) {
-        shell.warn(format!("it stands behind the ACCEPT of line {} and does nothing: use `-I`", rule.line));
+        shell.warn(format!("this rule has no effect because it follows the ACCEPT on line {}; use `-I`", rule.line));
     }
 }
 
-/// A rule's text in one form, since `-D` finds it by what it says.
+/// Normalises the text of a rule, so that `-D` can find it.
 fn normal(words: &[String]) -> String {
     let long = [
         ("--source", "-s"),
@@ -255,7 +266,8 @@ fn read(shell: &mut Shell, words: &[String]) -> Result<(Matches, Verdict)> {
                 let (_, flags) = (value()?, value()?);
                 if flags != "SYN" {
                     return Err(Refusal::unmodelled(format!(
-                        "only packets with the flags {flags} are dropped, which the simulated TCP does not tell apart; a whole cut slows detection down as well"
+                        "the simulated TCP cannot drop only packets with the flags {flags}; a full partition \
+                         also delays failure detection"
                     )));
                 }
                 matches.new_only = true;
@@ -264,7 +276,7 @@ fn read(shell: &mut Shell, words: &[String]) -> Result<(Matches, Verdict)> {
             "-i" | "-o" | "--in-interface" | "--out-interface" => {
                 let device = value()?;
                 if device == "lo" {
-                    return Err(Refusal::unmodelled("it means the loopback only"));
+                    return Err(Refusal::unmodelled("the rule applies only to the loopback interface"));
                 }
             }
             "-j" | "--jump" | "-g" | "--goto" => verdict = target(value()?)?,
@@ -282,10 +294,10 @@ fn read(shell: &mut Shell, words: &[String]) -> Result<(Matches, Verdict)> {
             | "--mac-source" => {
                 let text = value()?;
                 if matches!(word, "--limit" | "--uid-owner" | "--mac-source") {
-                    shell.differs(format!("`{word} {text}` is left out"));
+                    shell.differs(format!("`{word} {text}` is ignored"));
                 }
             }
-            "!" => return Err(Refusal::unmodelled("rules with `!` (all but these) are not read")),
+            "!" => return Err(Refusal::unmodelled("negated rules (`!`) are not supported")),
             "-w" | "--wait" | "-v" | "-n" | "--verbose" | "--numeric" | "--random" => {}
             other if other.starts_with('-') => {
                 let known = [
@@ -306,11 +318,13 @@ fn read(shell: &mut Shell, words: &[String]) -> Result<(Matches, Verdict)> {
     }
     if let Some(every) = every.filter(|every| *every > 0) {
         matches.share = Some(Share::from_ppm(1_000_000 / every));
-        shell.differs(format!("every {every}th packet is one in {every} by chance"));
+        shell.differs(format!("matching one packet in every {every} is simulated as a probability of 1 in {every}"));
     }
     match protocol.as_str() {
-        "icmp" | "icmpv6" | "ipv6-icmp" => Err(Refusal::unmodelled("only ping is hit, and no server notices that")),
-        "udp" => Err(Refusal::unmodelled("Kafka and ZooKeeper speak TCP: a rule for UDP does nothing to them")),
+        "icmp" | "icmpv6" | "ipv6-icmp" => {
+            Err(Refusal::unmodelled("the rule affects only ICMP, such as ping, which the servers do not use"))
+        }
+        "udp" => Err(Refusal::unmodelled("the rule affects only UDP; Kafka and ZooKeeper use TCP")),
         _ => Ok((matches, verdict)),
     }
 }
@@ -322,8 +336,7 @@ fn target(name: &str) -> Result<Verdict> {
         "ACCEPT" => Verdict::Accept,
         "DELAY" => {
             return Err(
-                "iptables has no target DELAY: delays are tc's, as in `tc qdisc add dev eth0 root netem delay 200ms`"
-                    .into(),
+                "iptables has no DELAY target; use tc, as in `tc qdisc add dev eth0 root netem delay 200ms`".into()
             );
         }
         name if HARMLESS.contains(&name) => Verdict::Pass,
@@ -331,10 +344,10 @@ fn target(name: &str) -> Result<Verdict> {
     })
 }
 
-/// Addresses or names, in a list.
+/// Parses a comma-separated list of addresses or host names. An empty result means all peers.
 pub(super) fn peers(text: &str) -> Result<Vec<String>> {
     if let Some(inner) = text.strip_prefix("$(").and_then(|text| text.strip_suffix(')')) {
-        // All containers of a network stand for everybody.
+        // The subnet of a container network represents all peers.
         if inner.contains("Subnet") {
             return Ok(Vec::new());
         }

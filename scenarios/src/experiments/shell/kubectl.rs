@@ -11,10 +11,10 @@ use crate::experiments::timeline::Effect;
 use crate::experiments::units::seconds;
 use crate::fault::Fault;
 
-/// How long Kubernetes waits before it kills (`terminationGracePeriodSeconds`).
+/// Default time between SIGTERM and SIGKILL (`terminationGracePeriodSeconds`).
 const GRACE: Span = Span::from_secs(30);
 
-/// Carries out a command.
+/// Simulates a `kubectl` command.
 pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     let with_value = [
         "-n",
@@ -42,27 +42,32 @@ pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     match verb {
         "delete" => delete(shell, line, words, rest),
         "drain" => {
-            let node = rest.first().ok_or("`kubectl drain` of which node?")?;
+            let node = rest.first().ok_or("`kubectl drain` needs a node name")?;
             let whom = Whom::named(format!("node/{node}"));
             let fault = Fault::Stop { process: NO_PROCESS, grace: GRACE };
-            shell.differs("pods that are bound to the node's disk stay down until `uncordon`; the others would come back elsewhere");
+            shell.differs(
+                "the pods stay down until `uncordon`, as if bound to the node's disk; other pods would be \
+                 rescheduled",
+            );
             down(shell, line, Effect { fault, whom, toward: Whom::default() }, false);
             Ok(Done::Taken)
         }
         "uncordon" => {
-            let node = rest.first().ok_or("`kubectl uncordon` of which node?")?;
+            let node = rest.first().ok_or("`kubectl uncordon` needs a node name")?;
             up(shell, line, &Whom::named(format!("node/{node}")));
             Ok(Done::Taken)
         }
         "cordon" | "taint" => Err(Refusal::unmodelled(
-            "it keeps new pods off a node and harms none that runs; what a pod does that has no place is a `stop`",
+            "this only keeps new pods off the node and does not affect running ones; use `stop` for a pod that \
+             cannot be scheduled",
         )),
         "scale" => scale(shell, line, words, rest),
         "rollout" if rest.first() == Some(&"restart") => {
             let whom = Whom::named(rest.get(1..).unwrap_or_default().join("/"));
             let fault = Fault::Restart { process: NO_PROCESS, grace: GRACE, delay: Span::ZERO };
             shell.differs(
-                "all pods restart at once, not one after the other; `every: 1m` in the scenario file spreads them",
+                "all pods restart at once rather than one by one; set `every: 1m` in the scenario file to \
+                 stagger them",
             );
             shell.timeline.once(Effect { fault, whom, toward: Whom::default() }, GRACE, line);
             Ok(Done::Taken)
@@ -73,14 +78,15 @@ pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
             Ok(Done::Aside)
         }
         "patch" | "set" if words.iter().any(|word| word.contains("containers") || word == "image" || word == "env") => {
-            let why = "pods start anew with other containers: what those do nobody knows here; a `restart` is the same without them";
+            let why = "the pods restart with other containers, whose behaviour is unknown; use `restart` to simulate only \
+                 the restart";
             Err(Refusal::unmodelled(why))
         }
         _ => Ok(Done::Aside),
     }
 }
 
-/// The pods that a command means: `pod/NAME`, or labels.
+/// Returns the pods that a command selects, by name or by label.
 fn pods(words: &[String], names: &[&str]) -> Whom {
     if let Some(labels) = option(words, &["-l", "--selector"]) {
         return Whom::named(labels);
@@ -88,7 +94,7 @@ fn pods(words: &[String], names: &[&str]) -> Whom {
     Whom { names: names.iter().map(|name| pod(name)).collect(), ..Whom::default() }
 }
 
-/// A pod by its name, or by the command that finds it.
+/// Returns the target name for a pod, given its name or the command that finds it.
 pub(super) fn pod(name: &str) -> String {
     let name = name.strip_prefix("pod/").unwrap_or(name);
     let found = super::leader::holder(name).or_else(|| super::process::owner(name));
@@ -102,14 +108,16 @@ fn delete(shell: &mut Shell, line: usize, words: &[String], rest: &[&str]) -> Re
     }
     let Some((kind, names)) = rest.split_first() else { return Ok(Done::Aside) };
     let (kind, names) = match kind.split_once('/') {
-        // `$(kubectl get pods -o name)` says itself what it is.
+        // The output of `$(kubectl get pods -o name)` includes the kind.
         _ if kind.starts_with('$') => ("pod", rest.to_vec()),
         Some((kind, name)) => (kind, vec![name]),
         None => (*kind, names.to_vec()),
     };
     match kind {
         "pod" | "pods" | "po" => {}
-        "node" | "nodes" => return Err(Refusal::unmodelled("the node only leaves the list; its pods run on")),
+        "node" | "nodes" => {
+            return Err(Refusal::unmodelled("this only removes the Node object; its pods keep running"));
+        }
         _ => return Ok(Done::Aside),
     }
     let grace = match option(words, &["--grace-period"]) {
@@ -122,10 +130,10 @@ fn delete(shell: &mut Shell, line: usize, words: &[String], rest: &[&str]) -> Re
     if names.is_empty() && option(words, &["-l", "--selector"]).is_none() {
         let all = words.iter().any(|word| word == "--all");
         if !all {
-            return Err("`kubectl delete pod` of which pod? a name or `-l app=kafka` is missing".into());
+            return Err("`kubectl delete pod` needs a pod name or a selector such as `-l app=kafka`".into());
         }
     }
-    // What may be there from before is cleaned away.
+    // Such a command removes leftovers of an earlier run.
     let is_clean_up = words.iter().any(|word| word.starts_with("--ignore-not-found"));
     let is_own = |name: &&str| shell.own_pods.contains(*name) || is_clean_up && !is_kafkas(name);
     if !names.is_empty() && names.iter().all(is_own) {

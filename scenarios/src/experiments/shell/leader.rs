@@ -1,4 +1,5 @@
-//! Who leads at the moment. A script that asks for it each time means whoever it is then.
+//! Targets that a script looks up by role, such as the controller. Each lookup refers to the current holder of the
+//! role.
 
 use models::time::Span;
 
@@ -7,25 +8,25 @@ use crate::experiments::step::Hit;
 /// Separates a role from the time of its lookup. Lookups at different times may find different processes, so that stopping
 /// the leader twice is two faults, and starting one of them again ends only that fault.
 const MARK: char = '~';
-/// The time within a command: a last stage of its pipeline, which no reader of commands looks at.
+/// Prefix of the lookup time in a command. It forms a last pipeline stage, which command handlers ignore.
 const STAGE: &str = " | ~";
 
-/// Programs and functions that answer with the controller, or with the leader of the metadata log, which is the same.
+/// Fragments of commands that print the controller, which in KRaft is the leader of the metadata log.
 const CONTROLLERS: &[&str] = &["/controller", "quorum", "get_controller", "find_controller", "active_controller"];
 
-/// The role that a name is of which a command finds a part: `kafka$(kafka-topics.sh --describe | awk '/Leader:/ {print $6}')`. In the
-/// words of scenario files.
+/// Returns the role, in scenario syntax, that the command in a name looks up, as in `kafka$(kafka-topics.sh --describe
+/// | awk '/Leader:/ {print $6}')`.
 pub(crate) fn role(name: &str) -> Option<String> {
     let (_, command) = name.split_once("$(")?;
     let command = command.to_lowercase();
-    // The sixth word of what `kafka-topics.sh --describe` prints is the leader.
+    // The sixth field in the output of `kafka-topics.sh --describe` is the leader.
     let describes = command.contains("kafka-topics") && command.contains("describe") && command.contains("$6");
     if CONTROLLERS.iter().any(|word| command.contains(word)) && !command.contains("topic") {
         Some("controller".to_owned())
     } else if command.contains("zk") || command.contains("zookeeper") && !command.contains("topic") {
         command.contains("leader").then(|| "zk-leader".to_owned())
     } else if command.contains("leader") || describes {
-        // Topics of a simulated cluster have names of their own.
+        // The simulated cluster has its own topic names.
         Some("leader-of topic-0-0".to_owned())
     } else {
         None
@@ -73,7 +74,7 @@ pub(super) fn settle(hits: &mut [Hit]) {
 }
 
 #[test]
-fn roles_are_known_from_what_asks_for_them() {
+fn roles_are_recognised_from_the_lookup_command() {
     for (name, expected) in [
         ("kafka$(kafka-topics --describe --topic a | grep Partition: 2 | awk {print $6})", Some("leader-of topic-0-0")),
         ("$(get_leader orders)", Some("leader-of topic-0-0")),

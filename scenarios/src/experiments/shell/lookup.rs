@@ -1,14 +1,14 @@
-//! Settings that a script looks up in a file beside it: `$(grep '^latency:' config.yaml | sed 's/.*: //')`.
+//! Settings that a script reads from a neighbouring file, as in `$(grep '^latency:' config.yaml | sed 's/.*: //')`.
 
 use std::collections::BTreeMap;
 
-/// What cuts the value out of its line.
+/// Programs that extract the value from the matched line.
 const CUTTERS: &[&str] = &["sed", "cut", "awk", "tr", "xargs"];
 
-/// Longest file that is looked through: a loop may ask again and again.
+/// Maximum size of a file that is searched, since a loop may repeat the lookup many times.
 const MAX_LENGTH: usize = 50_000;
 
-/// What `grep` and the commands behind it print, if they look for a setting in one of these files, by their names without folders.
+/// Returns the output of a `grep` pipeline that looks a setting up in one of `files`, which are keyed by base name.
 pub(super) fn value(commands: &str, files: &BTreeMap<String, String>) -> Option<String> {
     let (search, behind) = commands.split_once('|')?;
     let cutter = behind.split_whitespace().next()?;
@@ -28,7 +28,7 @@ pub(super) fn value(commands: &str, files: &BTreeMap<String, String>) -> Option<
     if key.is_empty() { None } else { text.lines().find_map(of) }
 }
 
-/// What `echo VALUE | sed s/s//` prints, and `| tr -d s`.
+/// Returns the output of `echo VALUE | sed s/s//` or `echo VALUE | tr -d s`.
 pub(super) fn filtered(commands: &str) -> Option<String> {
     let (value, filter) = commands.strip_prefix("echo ")?.split_once('|')?;
     let value = value.trim();

@@ -1,4 +1,4 @@
-//! A machine as a whole: its interfaces, routes, clock and power.
+//! Host-level commands: interfaces, routes, clock and power.
 
 use models::time::Span;
 
@@ -8,10 +8,10 @@ use crate::experiments::step::{NO_HOST, Whom};
 use crate::experiments::timeline::Effect;
 use crate::fault::{Fault, LostRoute, Route, Unsynced};
 
-/// How long a machine takes to start again.
+/// Assumed duration of a reboot.
 const BOOT: Span = Span::from_secs(60);
 
-/// Carries out a command.
+/// Simulates a host-level command.
 pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) -> Result {
     let operands = operands(words, &[]);
     let has = |word: &str| operands.contains(&word);
@@ -62,14 +62,14 @@ fn link(shell: &mut Shell, line: usize, device: &str, down: bool) -> Result {
         Effect { fault: Fault::LinkDown { host: NO_HOST }, whom: Whom::named(&shell.here), toward: Whom::default() };
     if down {
         shell.warn(format!(
-            "with {device} down you reach the machine no more, unless your ssh comes over another interface"
+            "with {device} down you lose access to the host, unless your ssh session uses another interface"
         ));
     }
     shell.timeline.set(&state, if down { vec![effect] } else { Vec::new() }, line);
     Ok(Done::Taken)
 }
 
-/// `ip route add blackhole 10.0.0.3`
+/// Simulates `ip route add blackhole 10.0.0.3` and `ip route del`.
 fn route(shell: &mut Shell, line: usize, words: &[&str]) -> Result {
     let kind = words.iter().find_map(|word| LostRoute::WORDS.iter().find(|(name, _)| name == word));
     let verb = words.first().copied().unwrap_or_default();
@@ -89,14 +89,14 @@ fn route(shell: &mut Shell, line: usize, words: &[&str]) -> Result {
     let lost = !shell.timeline.of(&state).is_empty();
     match (verb.starts_with("del"), kind) {
         (false, Some((_, kind))) => shell.timeline.set(&state, effect(*kind), line),
-        // A route that the script has lost itself comes back, any other one goes.
+        // Deleting an ordinary route makes the peer unreachable; deleting the script's own route restores it.
         (true, None) if !lost => shell.timeline.set(&state, effect(LostRoute::Unreachable), line),
         _ => shell.timeline.set(&state, Vec::new(), line),
     }
     Ok(Done::Taken)
 }
 
-/// The length of time in a text such as `+5 minutes` or `2 hours ago`.
+/// Parses an offset such as `+5 minutes` or `2 hours ago` into nanoseconds.
 fn shift(text: &str) -> Option<i64> {
     let text = text.replace(['\'', '"', '(', ')'], " ").replace('+', " +").replace('-', " -");
     let words: Vec<&str> = text.split_whitespace().collect();
@@ -117,16 +117,19 @@ fn shift(text: &str) -> Option<i64> {
 
 fn clock(shell: &mut Shell, line: usize, text: &str) -> Result {
     let Some(by_ns) = shift(text) else {
-        return Err(Refusal::unmodelled("how far the clock jumps depends on the day; say `date -s '+5 minutes'`"));
+        return Err(Refusal::unmodelled(
+            "the size of the clock jump depends on the current time; use a relative time, as in `date -s '+5 \
+             minutes'`",
+        ));
     };
-    shell.warn("NTP sets the clock right again within minutes: stop it first, and start it at the end");
+    shell.warn("NTP corrects the clock within minutes; stop it first and start it again at the end");
     let effect = Effect {
         fault: Fault::ClockJump { host: NO_HOST, by_ns },
         whom: Whom::named(&shell.here),
         toward: Whom::default(),
     };
     let state = format!("clock:{}", shell.here);
-    // A jump back by as much is the end of the first one.
+    // An equal jump in the other direction undoes the first one.
     let back = shell
         .timeline
         .of(&state)
@@ -136,7 +139,7 @@ fn clock(shell: &mut Shell, line: usize, text: &str) -> Result {
     Ok(Done::Taken)
 }
 
-/// Somebody sets the clock right.
+/// Ends a clock fault on the current host.
 pub(super) fn clock_is_right(shell: &mut Shell, line: usize) {
     shell.timeline.set(&format!("clock:{}", shell.here), Vec::new(), line);
 }
@@ -145,12 +148,12 @@ fn power(shell: &mut Shell, line: usize, name: &str, words: &[String]) -> Result
     let hard = words.iter().any(|word| word == "-f" || word == "--force");
     let restarts = name == "reboot" || words.iter().any(|word| word == "-r");
     if !hard {
-        shell.differs("the servers are not stopped in order first: the machine goes at once");
+        shell.differs("the host goes down at once, without a clean shutdown of its servers");
     }
     let fault = Fault::HostCrash { host: NO_HOST, unsynced: if hard { Unsynced::Torn } else { Unsynced::Keep } };
     let effect = Effect { fault, whom: Whom::named(&shell.here), toward: Whom::default() };
     if restarts {
-        shell.differs("it is back after a minute");
+        shell.differs("assuming that the host is back after 1 minute");
         shell.timeline.once(effect, BOOT, line);
     } else {
         shell.timeline.add(&format!("power:{}", shell.here), effect, line);
@@ -159,7 +162,7 @@ fn power(shell: &mut Shell, line: usize, name: &str, words: &[String]) -> Result
 }
 
 #[test]
-fn a_clock_jumps_by_what_is_said() {
+fn relative_times_are_parsed() {
     let minute = 60_000_000_000;
     for (text, ns) in
         [("-s +5 minutes", Some(5 * minute)), ("-s $(date -d '2 hours ago')", Some(-120 * minute)), ("-s 12:00", None)]

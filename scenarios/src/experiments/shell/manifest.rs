@@ -1,4 +1,4 @@
-//! Objects of Kubernetes that a script applies and deletes: those of Chaos Mesh, and network policies.
+//! Kubernetes objects that a script applies and deletes: Chaos Mesh resources and network policies.
 
 use models::time::Span;
 
@@ -12,12 +12,12 @@ use crate::fault::{Fault, Mode, Route};
 use crate::limits;
 use crate::yaml::node::Node;
 
-/// Longest file that is remembered.
+/// Maximum size of a file written by the script that is tracked, in bytes.
 const MAX_WRITTEN: usize = 20_000;
-/// Objects of tools whose files have to be named themselves.
+/// API groups whose objects must be imported from their own files.
 const OTHERS: &[&str] = &["litmuschaos.io", "chaosblade.io"];
 
-/// The text of the objects that a command names: what stands behind `<<`, a file that the script wrote, or one beside it.
+/// Returns the manifest of a command: a here-document, a file that the script wrote, or a neighbouring file.
 fn text(shell: &mut Shell, words: &[String]) -> Option<String> {
     let file = || option(words, &["-f", "--filename"]);
     let applied = behind(words, "<<").map(|text| shell.put_into(text));
@@ -25,7 +25,7 @@ fn text(shell: &mut Shell, words: &[String]) -> Option<String> {
     applied.or_else(|| shell.written.get(file()?).or_else(beside).cloned())
 }
 
-/// `cat > FILE <<END`: what stands in the file from now on.
+/// Records the contents of the file that `cat > FILE <<END` writes.
 pub(super) fn write(shell: &mut Shell, words: &[String]) {
     if let (Some("cat"), Some(file), Some(text)) =
         (words.first().map(String::as_str), behind(words, ">"), behind(words, "<<"))
@@ -39,18 +39,18 @@ pub(super) fn write(shell: &mut Shell, words: &[String]) {
     }
 }
 
-/// `kubectl apply`: what the objects do from now on.
+/// Simulates `kubectl apply`.
 pub(super) fn apply(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     let Some(text) = text(shell, words) else {
         return match option(words, &["-f", "--filename"]) {
             Some(file) if file != "-" && !file.starts_with("http") => {
-                Err(Refusal::unmodelled(format!("what it does stands in `{file}`: name that file")))
+                Err(Refusal::unmodelled(format!("the objects are defined in `{file}`; import that file too")))
             }
             _ => Ok(Done::Aside),
         };
     };
     if OTHERS.iter().any(|group| text.contains(group)) {
-        let why = "the object stands in the script: put it into a file of its own and name that";
+        let why = "this object cannot be read from inside a script; move it to its own file and import that";
         return Err(Refusal::unmodelled(why));
     }
     if text.contains("kind: Pod")
@@ -67,7 +67,8 @@ pub(super) fn apply(shell: &mut Shell, line: usize, words: &[String]) -> Result 
             let effects = policy(&object)?;
             if !effects.is_empty() {
                 shell.differs(
-                    "connections that are open go on, as with Calico and Antrea; for a network plugin that cuts those too, write `mode: silent`",
+                    "established connections survive, as with Calico and Antrea; set `mode: silent` for a \
+                     network plugin that also drops them",
                 );
                 done = Done::Taken;
             }
@@ -81,7 +82,7 @@ pub(super) fn apply(shell: &mut Shell, line: usize, words: &[String]) -> Result 
     Ok(done)
 }
 
-/// `kubectl delete` of such objects; `None` for others.
+/// Simulates `kubectl delete` of applied objects. Returns `None` for other objects.
 pub(super) fn delete(shell: &mut Shell, line: usize, words: &[String], operands: &[&str]) -> Option<Result> {
     let gone: Vec<String> = match operands.split_first() {
         None => {
@@ -103,20 +104,20 @@ pub(super) fn delete(shell: &mut Shell, line: usize, words: &[String], operands:
     (!ended.is_empty()).then_some(Ok(Done::Taken))
 }
 
-/// The objects of a text, if one of them may do something to a cluster.
+/// Parses a manifest, if it may contain an object that injects a fault.
 fn objects(text: &str) -> Result<Vec<Node>> {
     if !text.contains("chaos-mesh.org/") && !text.contains("NetworkPolicy") {
         return Ok(Vec::new());
     }
     document::documents(text)
-        .map_err(|problem| format!("line {} of the objects: {}", problem.line, problem.text).into())
+        .map_err(|problem| format!("line {} of the manifest: {}", problem.line, problem.text).into())
 }
 
 fn name(object: &Node) -> &str {
     object.get("metadata").and_then(|metadata| metadata.text("name")).unwrap_or_default()
 }
 
-/// What an object's doing is called in the timeline; without a name, the beginning of all of its kind.
+/// Returns an object's key in the timeline, or the prefix for all objects of the kind if `name` is empty.
 fn state(kind: &str, name: &str) -> String {
     let kind = kind.split('.').next().unwrap_or_default().to_lowercase();
     let kind = match kind.as_str() {
@@ -128,7 +129,7 @@ fn state(kind: &str, name: &str) -> String {
     if name.is_empty() { format!("object:{kind}/") } else { format!("object:{kind}/{name}/") }
 }
 
-/// What an object of Chaos Mesh does; whether it does anything.
+/// Applies a Chaos Mesh object, and returns whether it injects a fault.
 fn chaos(shell: &mut Shell, line: usize, text: &str, object: &Node, state: &str) -> Result<bool> {
     let mut source = Source::new(text);
     source.tracks_deletion = true;
@@ -162,9 +163,9 @@ fn chaos(shell: &mut Shell, line: usize, text: &str, object: &Node, state: &str)
     Ok(!source.hits.is_empty())
 }
 
-/// Whom a network policy cuts off: pods that nobody may open connections to, or that may open none.
+/// Returns the network partitions that a NetworkPolicy causes by denying all ingress or all egress.
 fn policy(object: &Node) -> Result<Vec<Effect>> {
-    let spec = object.get("spec").ok_or("`spec` of the NetworkPolicy is missing")?;
+    let spec = object.get("spec").ok_or("the NetworkPolicy has no `spec`")?;
     let pods = pods(spec.get("podSelector"))?;
     let types = list(spec.get("policyTypes"));
     let is_meant = |kind: &str, field: &str| match types.is_empty() {
@@ -176,7 +177,7 @@ fn policy(object: &Node) -> Result<Vec<Effect>> {
     if is_meant("Ingress", "ingress") && is_closed(spec.get("ingress"), "from")? {
         effects.push(Effect { fault: cut(), whom: Whom::default(), toward: pods.clone() });
     }
-    // Where nobody may be called, nobody has to be kept from calling.
+    // If all pods deny ingress, denying egress adds nothing.
     let is_enough = pods.names.is_empty() && !effects.is_empty();
     if !is_enough && is_meant("Egress", "egress") && is_closed(spec.get("egress"), "to")? {
         effects.push(Effect { fault: cut(), whom: pods, toward: Whom::default() });
@@ -192,7 +193,7 @@ fn pods(selector: Option<&Node>) -> Result<Whom> {
     for expression in items(selector.and_then(|selector| selector.get("matchExpressions"))) {
         let (key, values) = (expression.text("key").unwrap_or_default(), list(expression.get("values")));
         if expression.text("operator") != Some("In") || names.len() > 1 {
-            return Err(Refusal::unmodelled("of `matchExpressions` only one with `operator: In` is read"));
+            return Err(Refusal::unmodelled("only one `matchExpressions` entry, with `operator: In`, is supported"));
         }
         let with = |value: &&str| format!("{},{key}={value}", names[0]).trim_start_matches(',').to_owned();
         names = values.iter().map(with).collect();
@@ -201,12 +202,13 @@ fn pods(selector: Option<&Node>) -> Result<Whom> {
     Ok(Whom { names, ..Whom::default() })
 }
 
-/// Whether rules let nobody through, beside those who answer for names.
+/// Returns whether the rules allow no traffic other than DNS.
 fn is_closed(rules: Option<&Node>, side: &str) -> Result<bool> {
     for rule in items(rules) {
         if rule.get("action").is_some() {
             return Err(format!(
-                "a NetworkPolicy has no field `action`: its rules say who is let through. Without rules, `{}: []`, nobody is",
+                "a NetworkPolicy has no field `action`: its rules list the allowed traffic. Use `{}: []` to \
+                 deny all",
                 if side == "from" { "ingress" } else { "egress" }
             )
             .into());
@@ -222,7 +224,8 @@ fn is_closed(rules: Option<&Node>, side: &str) -> Result<bool> {
             return Ok(false);
         }
         return Err(Refusal::unmodelled(
-            "this NetworkPolicy lets some through: write who is cut off from whom as a `cut` into the scenario file",
+            "this NetworkPolicy allows some traffic, which is not supported; describe the partition as a `cut` \
+             in the scenario file",
         ));
     }
     Ok(true)

@@ -1,7 +1,8 @@
-//! Shell scripts: `tc`, `iptables`, `nft`, `kill`, `systemctl`, `docker`, `kubectl` and their like.
+//! Imports chaos experiments from shell scripts that use `tc`, `iptables`, `nft`, `kill`, `systemctl`, `docker`,
+//! `kubectl` and similar tools.
 //!
-//! Nothing is carried out. The script is followed as far as it says itself what happens; where it asks its surroundings, it goes on as it
-//! would where all is well. [`command`] knows who does what; each command has its file.
+//! Nothing is executed. [`run`] evaluates the script, assuming success wherever it queries its environment, and
+//! [`command`] dispatches each command to the module for its tool.
 
 mod command;
 mod container;
@@ -36,10 +37,10 @@ use super::{Given, Problem};
 use crate::shell::parse::{self, Node};
 use crate::shell::{Interpreter, State, lex, placeholder};
 
-/// What is said where something is undone with no time in between.
-const MEANWHILE: &str = "no time goes by before it: a minute is assumed";
+/// The difference that is reported if a fault is undone as soon as it starts.
+const MEANWHILE: &str = "no time passes before the fault is undone; assuming 1 minute";
 
-/// A script that is being followed.
+/// The state of a script that is being imported.
 #[derive(Clone)]
 pub(super) struct Shell {
     timeline: Timeline,
@@ -49,57 +50,57 @@ pub(super) struct Shell {
     /// Number of assignments so far, which identifies each random pick.
     assignments: usize,
     functions: BTreeMap<String, Vec<Node>>,
-    /// Other scripts by their names.
+    /// Neighbouring files, by name.
     scripts: Arc<BTreeMap<String, String>>,
-    /// Files that the script wrote, by their paths.
+    /// Files that the script wrote, by path.
     written: BTreeMap<String, String>,
-    /// The machine on which commands run now.
+    /// The host on which commands currently run.
     here: String,
-    /// Network devices by machine and name.
+    /// Network devices, by host and name.
     devices: BTreeMap<String, tc::Device>,
-    /// Packet filters by machine.
+    /// Packet filters, by host.
     filters: BTreeMap<String, filter::Filter>,
-    /// Who stands behind each proxy of Toxiproxy.
+    /// The upstream of each Toxiproxy proxy.
     proxies: BTreeMap<String, String>,
-    /// What runs when the script ends.
+    /// The line and the text of the `EXIT` trap.
     at_exit: Option<(usize, String)>,
-    /// When the commands in the background are over.
+    /// The time at which the last background command ends.
     background: Span,
     steps: Vec<Step>,
-    /// What was said about the command that is being read.
+    /// Remarks on the current command.
     remarks: Vec<Remark>,
     differences: Vec<String>,
-    /// Branches that were not taken and read all the same, by their first lines.
+    /// First lines of the untaken branches that have been checked.
     looked_at: BTreeSet<usize>,
-    /// Whether branches do something to a cluster, by their first lines and words.
+    /// Whether a branch injects a fault, by its first line and word.
     strikes: BTreeMap<(usize, Option<String>), bool>,
-    /// Commands read so far.
+    /// Number of commands evaluated so far.
     count: usize,
     depth: usize,
     /// Set if the current commands do not run and are only checked.
     unreached: Option<run::Unreached>,
     /// Whether a condition is being evaluated without running its programs.
     is_probing: bool,
-    /// Whether the function under way may have ended well already, as far as anybody knows.
+    /// Whether the current function may already have returned successfully, on a branch that could not be decided.
     may_be_well: bool,
     /// The arguments of each `docker run` and `docker service create`, with its line.
     started: Vec<(usize, Vec<String>)>,
-    /// Pods that the script made itself: what becomes of them is nothing to the cluster.
+    /// Pods that the script created. Deleting them is not a fault of the cluster.
     own_pods: BTreeSet<String>,
     progress: run::LoopProgress,
-    /// How many faults there were when the innermost loop began, from its second round on.
+    /// Number of faults when the innermost loop started. Set from its second iteration on.
     waits_since: Option<usize>,
 }
 
-/// Why a command is not taken.
+/// The reason why a command is skipped.
 struct Refusal {
-    /// An error where the tool would refuse it as well.
+    /// `Error` if the real tool would also reject the command.
     severity: Severity,
     text: String,
 }
 
 impl Refusal {
-    /// The command is sound; it is only nothing that the simulation has.
+    /// Creates the refusal for a valid command that is not simulated.
     fn unmodelled(text: impl Into<String>) -> Self {
         Self { severity: Severity::Notice, text: text.into() }
     }
@@ -117,7 +118,7 @@ impl From<&str> for Refusal {
     }
 }
 
-/// What a command comes to, beside what was said about it.
+/// The outcome of a command: imported, or without effect on the cluster.
 enum Done {
     Taken,
     Aside,
@@ -125,12 +126,12 @@ enum Done {
 
 type Result<T = Done> = std::result::Result<T, Refusal>;
 
-/// Whether the first line names an interpreter.
+/// Returns whether the first line names an interpreter.
 pub(super) fn has_shebang(text: &str) -> bool {
     text.trim_start().starts_with("#!")
 }
 
-/// Whether a text is a script, by its first line or by what it calls.
+/// Returns whether a file is a shell script, going by its name, its first line or its commands.
 pub(super) fn is_script(file: &str, text: &str) -> bool {
     let first = text.lines().next().unwrap_or_default();
     let by_name = [".sh", ".bash"].iter().any(|end| file.ends_with(end));
@@ -142,8 +143,8 @@ pub(super) fn is_script(file: &str, text: &str) -> bool {
     by_name || (first.starts_with("#!") && first.contains("sh")) || text.lines().take(200).any(commands)
 }
 
-/// The arguments of each `docker run` and `docker service create` of a script, with its line, and the last line that does something to
-/// a cluster.
+/// Returns the line and the arguments of each `docker run` and `docker service create` in a script, and the last line
+/// that injects a fault.
 pub(super) fn started(text: &str) -> (Vec<(usize, Vec<String>)>, usize) {
     let Ok(nodes) = lex::tokens(text, 1).and_then(|tokens| parse::parse(&tokens)) else { return Default::default() };
     let mut shell = Shell::new(&Given::default());
@@ -153,7 +154,7 @@ pub(super) fn started(text: &str) -> (Vec<(usize, Vec<String>)>, usize) {
     (started, last)
 }
 
-/// Reads a script.
+/// Imports a script.
 pub(super) fn read(text: &str, given: &Given) -> std::result::Result<Experiment, Problem> {
     let problem = |(line, text)| Problem { line, text };
     let nodes = parse::parse(&lex::tokens(text, 1).map_err(problem)?).map_err(problem)?;
@@ -220,7 +221,8 @@ impl Shell {
         let mut hits = self.timeline.finish();
         leader::settle(&mut hits);
         for (line, words) in draw::settle(&mut hits) {
-            let text = "whom the script draws once is the first one here, each time";
+            let text =
+                "the script picks a random target once and reuses it; the simulation always uses the first candidate";
             let same = self.steps.iter_mut().filter(|step| step.line == line && step.words == words);
             same.for_each(|step| step.differs(text));
         }
@@ -250,14 +252,14 @@ impl Shell {
         }
     }
 
-    /// Carries out a command, and notes what came of it.
+    /// Simulates a command and records its outcome as a step.
     pub(super) fn told(&mut self, line: usize, words: &[String]) {
         let before = (std::mem::take(&mut self.remarks), std::mem::take(&mut self.differences));
         let place = self.steps.len();
         self.limits.line = line;
         let told = super::shortened(&leader::plain(&draw::plain(&words.join(" "))));
         let outside = std::mem::replace(&mut self.timeline.words, told.clone());
-        // Whoever asks for help does nothing.
+        // A command with `--help` has no effect.
         let asks = words.iter().any(|word| word == "--help");
         let done = if asks { Ok(Done::Aside) } else { self.command(line, words) };
         self.timeline.words = outside;
@@ -267,7 +269,8 @@ impl Shell {
         if let Some(word) =
             words.iter().find_map(|word| placeholder::find(word)).filter(|_| !matches!(done, Ok(Done::Aside)))
         {
-            let text = format!("`{word}` is still to be filled in: a shell takes it for a file");
+            let text =
+                format!("`{word}` is a placeholder that must be replaced; a shell would read it as a redirection");
             self.remark(Severity::Error, text);
         }
         let mut remarks = std::mem::replace(&mut self.remarks, before.0);

@@ -1,4 +1,4 @@
-//! `nft`: commands, and files of tables.
+//! `nft` commands and rule files.
 
 use super::filter::{Filter, Matches, Rule, Verdict};
 use super::{Done, Refusal, Result, Shell, iptables};
@@ -6,10 +6,10 @@ use crate::experiments::ports;
 use crate::experiments::step::Severity;
 use crate::units::Share;
 
-/// Most tables in one another.
+/// Maximum nesting depth of blocks.
 const MAX_DEPTH: usize = 8;
 
-/// Carries out a command.
+/// Simulates an `nft` command.
 pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     if let Some(text) = super::command::behind(words, "<<") {
         return table(shell, line + 1, text);
@@ -17,9 +17,9 @@ pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     let words: Vec<&str> = words.iter().map(String::as_str).take_while(|word| *word != ">").collect();
     let options = words.iter().take_while(|word| word.starts_with('-')).count();
     if words[..options].contains(&"-f") {
-        return Err(Refusal::unmodelled("the rules stand in a file of their own: name it too"));
+        return Err(Refusal::unmodelled("the rules are in a separate file; import that file too"));
     }
-    // A command may stand in quotes, or in several words.
+    // The command may be one quoted word or several words.
     let text = words[options..].join(" ");
     if text.starts_with("list") || text.is_empty() {
         return Ok(Done::Aside);
@@ -31,10 +31,10 @@ pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     Ok(Done::Taken)
 }
 
-/// Words behind which braces hold values, not statements.
+/// Keywords after which braces enclose values rather than statements.
 const SETS: &[&str] = &["saddr", "daddr", "dport", "sport", "state", "=", "vmap", "map", "mark", "protocol"];
 
-/// Reads `table inet x { chain y { type filter hook input priority 0; ip saddr ... drop } }`, or commands.
+/// Reads a rule file: commands, or `table inet x { chain y { type filter hook input priority 0; ... } }`.
 pub(super) fn table(shell: &mut Shell, line: usize, text: &str) -> Result {
     let mut heads: Vec<String> = Vec::new();
     let (mut now, mut line, mut in_set) = (String::new(), line, false);
@@ -62,7 +62,7 @@ pub(super) fn table(shell: &mut Shell, line: usize, text: &str) -> Result {
             '{' => {
                 heads.push(std::mem::take(&mut now).trim().to_owned());
                 if heads.len() > MAX_DEPTH {
-                    return Err(format!("tables stand in one another more than {MAX_DEPTH} deep").into());
+                    return Err(format!("blocks are nested more than {MAX_DEPTH} deep").into());
                 }
             }
             '}' | ';' => {
@@ -110,7 +110,7 @@ fn apply(shell: &mut Shell, line: usize) {
     shell.timeline.set(&state, effects, line);
 }
 
-/// A base chain is one that a hook jumps to.
+/// Returns the rule that attaches a base chain to its hook.
 fn jump(hook: &str, chain: &str, line: usize) -> Rule {
     let (chain, verdict) = (hook.to_owned(), Verdict::Jump(chain.to_owned()));
     Rule { chain, text: String::new(), matches: Matches::default(), verdict, line }
@@ -126,7 +126,7 @@ fn hook(text: &str) -> Option<&'static str> {
     }
 }
 
-/// `add rule inet table chain ...` and its like.
+/// Simulates a single command, such as `add rule inet TABLE CHAIN ...`.
 fn one(shell: &mut Shell, line: usize, text: &str) -> Result<()> {
     let words: Vec<&str> = text.split_whitespace().collect();
     let families = ["ip", "ip6", "inet", "netdev", "arp", "bridge"];
@@ -135,11 +135,12 @@ fn one(shell: &mut Shell, line: usize, text: &str) -> Result<()> {
     };
     match &words[..] {
         ["flush", "ruleset", ..] => {
-            shell.warn("`flush ruleset` removes everybody's rules, those of Docker and your firewall too: delete your own table");
+            shell
+                .warn("`flush ruleset` also removes the rules of Docker and your firewall; delete only your own table");
             *filter(shell) = Filter::default();
         }
         ["delete" | "destroy" | "flush", "table", ..] => {
-            // All rules of a script are taken to stand in one table.
+            // All rules of a script are assumed to be in one table.
             *filter(shell) = Filter::default();
         }
         ["flush" | "delete", "chain", ..] => {
@@ -157,7 +158,7 @@ fn one(shell: &mut Shell, line: usize, text: &str) -> Result<()> {
             let [_, chain, rest @ ..] = &names[..] else {
                 return Err("`add rule` needs a table, a chain and a rule".into());
             };
-            // The usual chains of a distribution are there without being made.
+            // A distribution's default chains exist without being created.
             let known = filter(shell).rules.iter().any(|rule| rule.verdict == Verdict::Jump((*chain).to_owned()));
             if !known && let Some(hook) = hook(&format!("hook {}", chain.to_lowercase())) {
                 filter(shell).rules.push(jump(hook, chain, line));
@@ -166,7 +167,7 @@ fn one(shell: &mut Shell, line: usize, text: &str) -> Result<()> {
         }
         ["delete", "rule", ..] => {
             let chain = names(2).get(1).map(|chain| (*chain).to_owned());
-            shell.differs("handles are known on the host only: the newest rule of the chain goes");
+            shell.differs("rule handles are only known on the host; deleting the newest rule of the chain");
             let rules = &mut filter(shell).rules;
             if let Some(at) = rules.iter().rposition(|rule| Some(&rule.chain) == chain.as_ref()) {
                 rules.remove(at);
@@ -181,13 +182,16 @@ fn add(shell: &mut Shell, line: usize, chain: &str, text: &str) -> Result<()> {
     let (matches, verdict) = read(shell, text)?;
     let (chain, text) = (chain.to_owned(), text.to_owned());
     if matches == Matches::default() && matches!(verdict, Verdict::Drop | Verdict::Reject | Verdict::Reset) {
-        shell.remark(Severity::Warning, "this rule drops everything, your own ssh too: name the peers with `ip saddr`");
+        shell.remark(
+            Severity::Warning,
+            "this rule drops everything, including your own ssh session; specify the peers with `ip saddr`",
+        );
     }
     filter(shell).rules.push(Rule { chain, text, matches, verdict, line });
     Ok(())
 }
 
-/// `ip saddr { a, b } tcp dport 9092 drop`
+/// Parses a rule such as `ip saddr { a, b } tcp dport 9092 drop`.
 fn read(shell: &mut Shell, text: &str) -> Result<(Matches, Verdict)> {
     let text = text.replace('{', " { ").replace('}', " } ").replace(',', " , ");
     let mut words = text.split_whitespace().peekable();
@@ -209,7 +213,7 @@ fn read(shell: &mut Shell, text: &str) -> Result<(Matches, Verdict)> {
             "saddr" | "daddr" => {
                 let values = values();
                 if values.first().is_some_and(|value| value == "!=") {
-                    return Err(Refusal::unmodelled("rules with `!=` (all but these) are not read"));
+                    return Err(Refusal::unmodelled("negated rules (`!=`) are not supported"));
                 }
                 let list = if word == "saddr" { &mut matches.source } else { &mut matches.destination };
                 for value in &values {
@@ -242,7 +246,7 @@ fn read(shell: &mut Shell, text: &str) -> Result<(Matches, Verdict)> {
             "reset" if verdict == Verdict::Reject => verdict = Verdict::Reset,
             "jump" | "goto" => verdict = Verdict::Jump(words.next().unwrap_or_default().to_owned()),
             "udp" | "icmp" | "icmpv6" => {
-                return Err(Refusal::unmodelled("Kafka and ZooKeeper speak TCP: this rule does nothing to them"));
+                return Err(Refusal::unmodelled("the rule affects only UDP or ICMP; Kafka and ZooKeeper use TCP"));
             }
             _ => {}
         }

@@ -1,4 +1,4 @@
-//! Processes: signals, services, and the scripts that Kafka and ZooKeeper bring.
+//! Process faults: signals, service managers, and the start and stop scripts of Kafka and ZooKeeper.
 
 use models::time::Span;
 
@@ -9,24 +9,24 @@ use crate::experiments::step::{FIRST_OF, NO_PROCESS, ONE_OF, Whom};
 use crate::experiments::timeline::Effect;
 use crate::fault::Fault;
 
-/// The pid of a program that the script has in the background.
+/// The text for the pid of a background program that the script started.
 pub(super) const OWN: &str = "$(own)";
 
-/// Every broker and every ZooKeeper server is a process of this name.
+/// The process name of every broker and ZooKeeper server.
 const JAVA: &str = "java";
 
 /// systemd's `TimeoutStopSec`.
 pub(super) const SYSTEMD_GRACE: Span = Span::from_secs(90);
 
-/// What functions find that somebody else has.
+/// Name fragments of functions that look up a property of their argument, such as its pid or address.
 const OF_SOMEBODY: &[&str] = &["container", "pod", "pid", "addr", "_ip", "ip_", "host", "node", "broker"];
 
-/// What is known of a pid or of an address by the command that finds it: `$(docker inspect ... kafka1)` is of `kafka1`.
+/// Returns the container whose pid or address a command looks up: `kafka1` for `$(docker inspect ... kafka1)`.
 pub(super) fn owner(text: &str) -> Option<String> {
     let inner = text.strip_prefix("$(")?.strip_suffix(')').unwrap_or(text);
     let inner = first_command(inner);
     let words: Vec<&str> = inner.split_whitespace().collect();
-    // `$(container_of kafka1)`: a function that finds something of somebody.
+    // `$(container_of kafka1)`: a function that looks its argument up.
     if let [function, name] = words[..]
         && crate::shell::is_name(function)
         && function.contains('_')
@@ -44,7 +44,7 @@ pub(super) fn owner(text: &str) -> Option<String> {
     named.filter(|_| is_inspection).map(|name| (*name).to_owned())
 }
 
-/// The first command of several. What stands behind it only cuts out a part, or is for when it fails.
+/// Returns the first command of a pipeline or list. The others usually only filter its output or handle its failure.
 pub(super) fn first_command(text: &str) -> &str {
     let mut depth = 0_usize;
     let is_end = |(_, c): &(usize, char)| {
@@ -58,8 +58,8 @@ pub(super) fn first_command(text: &str) -> &str {
     text.char_indices().find(is_end).map_or(text, |(end, _)| &text[..end])
 }
 
-/// The pods that a command lists, by their labels or their name: `$(kubectl get pods -l app=kafka -o name | head -1)` is one of
-/// `app=kafka`.
+/// Returns the target for the pods that a command lists by label or name. For example, `$(kubectl get pods -l app=kafka
+/// -o name | head -1)` is the first of `app=kafka`.
 pub(super) fn listed(text: &str) -> Option<String> {
     let inner = text.strip_prefix("$(")?;
     let words: Vec<&str> = inner.trim_end_matches(')').split_whitespace().collect();
@@ -72,7 +72,7 @@ pub(super) fn listed(text: &str) -> Option<String> {
     let behind = |names: &[&str]| words.iter().position(|word| names.contains(word)).and_then(|at| words.get(at + 1));
     let label =
         behind(&["-l", "--selector"]).copied().or_else(|| words.iter().find_map(|word| word.strip_prefix("-l")));
-    // Whoever looks for those that run does not name them.
+    // A filter on the state, such as `grep Running`, is not a name.
     let is_state = |name: &&str| {
         let name = name.trim_matches(['"', '\'']).to_lowercase();
         ["true,true", "true", "running", "ready", "up", "1/1", "2/2"].contains(&name.as_str())
@@ -92,12 +92,13 @@ pub(super) fn listed(text: &str) -> Option<String> {
     lists.then(|| draw::named(&format!("{which}{}", found.trim_matches(['"', '\''])), inner))
 }
 
-/// Whom a word means that stands for a container or a machine, as far as the script says it.
+/// Resolves a word that names a container or host, or contains the command that finds one.
 pub(super) fn meant(name: &str) -> String {
     leader::holder(name).or_else(|| owner(name)).or_else(|| listed(name)).unwrap_or_else(|| name.to_owned())
 }
 
-/// The program that a pid belongs to, by the command that finds it, its pid file or the variable's name. All of Java are `java`.
+/// Infers the program of a pid from the command that finds it, its pid file or its variable name. `java` means every
+/// JVM.
 fn program(text: &str) -> Option<String> {
     let patterns = patterns(text);
     let names = if patterns.is_empty() { vec![text.to_owned()] } else { patterns.clone() };
@@ -114,7 +115,7 @@ fn program(text: &str) -> Option<String> {
     }
 }
 
-/// What a command looks for that finds pids: `$(pgrep -f NAME)`, `$(ps ax | grep NAME | grep -v grep | awk ...)`.
+/// Returns the search patterns in `$(pgrep -f NAME)` or `$(ps ax | grep NAME | grep -v grep | awk ...)`.
 fn patterns(text: &str) -> Vec<String> {
     let mut patterns = Vec::new();
     let mut words = text.split(|c: char| c.is_whitespace() || "()`".contains(c)).filter(|word| !word.is_empty());
@@ -128,10 +129,10 @@ fn patterns(text: &str) -> Vec<String> {
         for word in words.by_ref() {
             match word {
                 "|" | ";" | "&&" | "||" => break,
-                // Those that are left out.
+                // `grep -v` excludes its pattern.
                 flag if flag.starts_with('-') && !flag.starts_with("--") && flag.contains('v') => break,
                 flag if flag.starts_with('-') => several |= flag == "-e",
-                // `[k]afka` finds `kafka`, and not itself.
+                // `[k]afka` matches `kafka`, but not the `grep` itself.
                 pattern => {
                     patterns.push(pattern.replace(['"', '\'', '[', ']', '\\'], ""));
                     if !several {
@@ -144,7 +145,7 @@ fn patterns(text: &str) -> Vec<String> {
     patterns
 }
 
-/// `kill`, `pkill`, `killall`.
+/// Simulates `kill`, `pkill` and `killall`.
 pub(super) fn kill(shell: &mut Shell, line: usize, name: &str, words: &[String]) -> Result {
     let with_value = ["-s", "--signal", "-u", "--user", "-U", "-g", "-P", "-t", "-F", "--pidfile", "-n"];
     let whom = operands(words, &with_value);
@@ -163,7 +164,7 @@ pub(super) fn kill(shell: &mut Shell, line: usize, name: &str, words: &[String])
     let text = whom.join(" ");
     let text = if text.is_empty() { file.unwrap_or_default().to_owned() } else { text };
     if text.is_empty() {
-        return Err(format!("`{name}` of whom? a name or a pid is missing").into());
+        return Err(format!("`{name}` needs a process name or a pid").into());
     }
     if text.split_whitespace().all(|pid| pid == OWN) {
         return Ok(Done::Aside);
@@ -174,22 +175,22 @@ pub(super) fn kill(shell: &mut Shell, line: usize, name: &str, words: &[String])
             Some(program) if program == JAVA => Whom::named(&shell.here),
             Some(program) => Whom::running(&shell.here, program),
             None if text.parse::<u32>().is_ok() => {
-                shell.differs(format!("nobody knows whose pid {text} is: all servers there are meant"));
+                shell.differs(format!("the process with pid {text} is unknown; assuming all servers on the host"));
                 Whom::named(&shell.here)
             }
             None => {
-                shell.differs(format!("nothing says whose pid `{text}` is: all servers there are meant"));
+                shell.differs(format!("the process with pid `{text}` is unknown; assuming all servers on the host"));
                 Whom::named(&shell.here)
             }
         },
-        // `pkill java` is everybody in Java.
+        // `pkill java` signals every server on the host.
         (_, None) if text == JAVA => Whom::named(&shell.here),
         (_, None) => Whom::running(&shell.here, program(&text).unwrap_or(text)),
     };
     signalled(shell, line, whom, &signal, true)
 }
 
-/// A signal reaches somebody. `comes_back` is whether a supervisor starts it again.
+/// Sends a signal to a target. `comes_back` is whether a supervisor restarts it.
 pub(super) fn signalled(shell: &mut Shell, line: usize, whom: Whom, signal: &str, comes_back: bool) -> Result {
     let effect = |fault: Fault| Effect { fault, whom: whom.clone(), toward: Whom::default() };
     match signal {
@@ -203,15 +204,15 @@ pub(super) fn signalled(shell: &mut Shell, line: usize, whom: Whom, signal: &str
             shell.timeline.set(&paused(&whom), vec![effect(Fault::Pause { process: NO_PROCESS })], line);
         }
         "CONT" | "18" => {
-            // A clean-up at the end wakes whom the script has woken already.
+            // A final clean-up may resume a process that the script has already resumed.
             if !shell.timeline.has_been(&Fault::Pause { process: NO_PROCESS }, &whom) {
-                shell.warn("nobody was stopped whom this could wake");
+                shell.warn("this resumes a process that the script never paused");
             }
             shell.timeline.set(&paused(&whom), Vec::new(), line);
         }
         "HUP" | "1" | "USR1" | "USR2" | "10" | "12" => {
             return Err(Refusal::unmodelled(format!(
-                "SIG{signal} makes no server end: a JVM ignores it or writes a dump"
+                "SIG{signal} is not simulated: a JVM is assumed to ignore it or write a dump"
             )));
         }
         other => {
@@ -222,7 +223,7 @@ pub(super) fn signalled(shell: &mut Shell, line: usize, whom: Whom, signal: &str
     Ok(Done::Taken)
 }
 
-/// The state in which somebody is held.
+/// Returns the timeline key for a paused target.
 fn paused(whom: &Whom) -> String {
     format!("paused:{}:{}", whom.text(), whom.program.as_deref().unwrap_or_default())
 }
@@ -231,7 +232,7 @@ fn is_down(whom: &Whom) -> String {
     format!("down:{}:{}", whom.text(), whom.program.as_deref().unwrap_or_default())
 }
 
-/// Somebody ends: until he is started, or, if somebody else does that, for a moment only.
+/// Stops a target until it is started again, or only briefly if a supervisor restarts it.
 pub(super) fn down(shell: &mut Shell, line: usize, effect: Effect, comes_back: bool) {
     let state = is_down(&effect.whom);
     if comes_back {
@@ -241,10 +242,10 @@ pub(super) fn down(shell: &mut Shell, line: usize, effect: Effect, comes_back: b
     }
 }
 
-/// Somebody is started.
+/// Starts a target.
 pub(super) fn up(shell: &mut Shell, line: usize, whom: &Whom) {
     let state = is_down(whom);
-    // Who was killed by the name of a container may be started by that of its machine.
+    // A process that was stopped by container name may be started by a service on that host.
     let states = match shell.timeline.of(&state).is_empty() {
         true if whom.program.is_some() => shell.timeline.states(&format!("down:{}:", whom.text())),
         _ => vec![state],
@@ -252,7 +253,7 @@ pub(super) fn up(shell: &mut Shell, line: usize, whom: &Whom) {
     states.iter().for_each(|state| shell.timeline.set(state, Vec::new(), line));
 }
 
-/// `systemctl VERB UNIT`, `service UNIT VERB`.
+/// Simulates `systemctl VERB UNIT` and `service UNIT VERB`.
 pub(super) fn service(shell: &mut Shell, line: usize, name: &str, words: &[String]) -> Result {
     let mut operands = operands(words, &["-H", "--host", "-s", "--signal", "-t", "-n", "--kill-who", "-c"]).into_iter();
     let (verb, units): (&str, Vec<&str>) = if matches!(name, "service" | "rc-service") {
@@ -271,7 +272,7 @@ pub(super) fn service(shell: &mut Shell, line: usize, name: &str, words: &[Strin
         return if is_known {
             Ok(Done::Aside)
         } else {
-            Err(format!("{name} has no `{verb}`{}", crate::nearest::hint(verb, known)).into())
+            Err(format!("{name} has no command `{verb}`{}", crate::nearest::hint(verb, known)).into())
         };
     }
     let mut done = Done::Aside;
@@ -296,7 +297,7 @@ pub(super) fn service(shell: &mut Shell, line: usize, name: &str, words: &[Strin
         .contains(&unit)
         {
             if unit == "firewalld" {
-                shell.warn("stopping a firewall opens ports; it cuts nobody off");
+                shell.warn("stopping a firewall opens ports; it does not partition the network");
             }
             if verb == "start" && (unit.contains("ntp") || unit.contains("chrony")) {
                 super::machine::clock_is_right(shell, line);
@@ -325,7 +326,7 @@ pub(super) fn service(shell: &mut Shell, line: usize, name: &str, words: &[Strin
     Ok(done)
 }
 
-/// `kafka-server-stop.sh`, `zkServer.sh restart`.
+/// Simulates scripts such as `kafka-server-stop.sh` and `zkServer.sh restart`.
 pub(super) fn own_script(shell: &mut Shell, line: usize, name: &str, words: &[String]) -> Result {
     let program = if name.contains("kafka") { "kafka" } else { "zookeeper" };
     let verb = match words.first().map(String::as_str) {
@@ -336,7 +337,7 @@ pub(super) fn own_script(shell: &mut Shell, line: usize, name: &str, words: &[St
     service(shell, line, "systemctl", &[verb.to_owned(), program.to_owned()])
 }
 
-/// `zkCli.sh delete /controller`
+/// Simulates `zkCli.sh delete /controller`.
 pub(super) fn zookeeper_shell(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     let text = words.join(" ");
     let deletes = ["delete", "rmr", "deleteall"].iter().any(|verb| text.contains(&format!("{verb} /controller")));
@@ -352,7 +353,7 @@ pub(super) fn zookeeper_shell(shell: &mut Shell, line: usize, words: &[String]) 
 }
 
 #[test]
-fn programs_are_known_by_what_finds_their_pids() {
+fn programs_are_inferred_from_the_command_that_finds_their_pids() {
     for (text, expected) in [
         ("$(ps ax | grep -i kafka\\.Kafka | grep java | grep -v grep | awk {print $1})", Some("kafka")),
         ("$(ps aux | grep [q]uorumPeerMain | awk {print $2})", Some("zookeeper")),

@@ -58,7 +58,7 @@ impl Unreached {
         match self {
             Self::Branch => NOT_REACHED,
             Self::UncalledFunction => {
-                "nothing here calls the function in which it stands; `--set 1=...` gives arguments"
+                "the function that contains it is never called; pass arguments with `--set 1=...`"
             }
         }
     }
@@ -252,7 +252,7 @@ impl Shell {
     /// Runs a nested script that starts at `line`.
     pub(super) fn run_text(&mut self, text: &str, line: usize) -> Result<(), String> {
         if self.depth >= MAX_DEPTH {
-            return Err(format!("scripts call one another more than {MAX_DEPTH} deep"));
+            return Err(format!("scripts are nested more than {MAX_DEPTH} deep"));
         }
         let nodes = lex::tokens(text, line).and_then(|tokens| parse::parse(&tokens)).map_err(|(_, why)| why)?;
         self.depth += 1;
@@ -280,7 +280,7 @@ impl Shell {
         let iterations = std::mem::replace(&mut self.progress, outer).iterations;
         if node.is_endless_loop() && iterations == Self::ENDLESS_ITERATIONS {
             for step in self.steps[first..].iter_mut().filter(|step| !step.words.starts_with("sleep")) {
-                step.differs(&format!("the loop has no end: it goes round {iterations} times here"));
+                step.differs(&format!("the loop is endless; simulating {iterations} iterations"));
             }
         }
         status
@@ -564,7 +564,7 @@ fn assigned(body: &[Node]) -> impl Iterator<Item = &str> {
     })
 }
 
-/// What `$!` stands for: a program that the script starts itself, or nobody knows whose.
+/// Returns the value of `$!`: a helper of the script, or an unknown pid if the command starts a server.
 fn started(node: &Node) -> String {
     let is_servers =
         |word: &String| ["kafka-server", "zookeeper-server", "zkServer"].iter().any(|it| word.contains(it));
@@ -574,7 +574,7 @@ fn started(node: &Node) -> String {
     }
 }
 
-/// The line of the first command.
+/// Returns the line of the first command.
 fn first_line(body: &[Node]) -> Option<usize> {
     match body.first()? {
         Node::Pipeline(commands) => commands.first().map(|command| command.line),
@@ -611,12 +611,12 @@ fn is_test(node: &Node) -> bool {
         .is_some_and(|word| tests(&word) || word == "!" && second_word(node).is_some_and(|word| tests(&word)))
 }
 
-/// Whether a command has to fail: `! ping -c 1 kafka1`.
+/// Returns whether a program's status is negated, as in `! ping -c 1 kafka1`.
 fn is_negated(node: &Node) -> bool {
     first_word(node).as_deref() == Some("!") && !is_test(node)
 }
 
-/// Whether commands end a loop because all is well: `break`, `return 0`.
+/// Returns whether commands leave a loop on success, with `break` or `return 0`.
 fn is_success(body: &[Node]) -> bool {
     let ends = |node: &Node| match first_word(node).as_deref() {
         Some("break") => true,
@@ -626,7 +626,7 @@ fn is_success(body: &[Node]) -> bool {
     body.iter().any(ends)
 }
 
-/// Whether commands do no more than leave a loop.
+/// Returns whether commands contain `break` or `continue`.
 fn breaks(body: &[Node]) -> bool {
     body.iter().any(|node| first_word(node).is_some_and(|word| matches!(word.as_str(), "break" | "continue")))
 }
@@ -635,7 +635,7 @@ fn is_tests(nodes: &[Node]) -> bool {
     nodes.iter().all(is_test)
 }
 
-/// Whether a condition asks how late it is.
+/// Returns whether a condition reads the clock.
 fn asks_clock(condition: &[Node]) -> bool {
     let [Node::Pipeline(commands)] = condition else { return false };
     commands.iter().flat_map(|command| &command.words).flatten().any(|part| match part {
@@ -645,7 +645,7 @@ fn asks_clock(condition: &[Node]) -> bool {
     })
 }
 
-/// Whether commands end the script, as the guards at its head do.
+/// Returns whether commands bail out, like the guards at the top of a script.
 fn leaves(body: &[Node], shell: &Shell) -> bool {
     let ends = |node: &Node| {
         first_word(node).is_some_and(|word| {

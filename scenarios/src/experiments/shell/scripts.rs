@@ -1,18 +1,18 @@
-//! Scripts that a script calls or reads in.
+//! Scripts that a script calls or sources.
 
 use super::{Done, Refusal, Result, Shell};
 use crate::shell::{lex, parse};
 
-/// Scripts that come with Kafka and ZooKeeper, or only wait: they do nothing to a cluster.
+/// Name prefixes of scripts that ship with Kafka and ZooKeeper or only wait. They inject no faults.
 const HARMLESS: &[&str] = &["kafka-", "zookeeper-", "connect-", "zk", "wait-for", "trogdor"];
 
-/// A path's last part.
+/// Returns the base name of a path.
 fn plain(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 
 impl Shell {
-    /// Whether a command is a script that somebody wrote: `./break.sh`.
+    /// Returns whether a command is one of the user's scripts, such as `./break.sh`.
     pub(super) fn is_other_script(&self, command: &str) -> bool {
         let name = plain(command);
         let is_script = name.ends_with(".sh") || name.ends_with(".bash");
@@ -23,17 +23,18 @@ impl Shell {
     pub(super) fn other_script(&mut self, line: usize, words: &[String]) -> Result {
         let Some((file, arguments)) = words.split_first() else { return Ok(Done::Aside) };
         let Some(text) = self.scripts.get(plain(file)).cloned() else {
-            let what = format!("`{file}` is a script of its own, and is not beside this one: put in what it does");
+            let what =
+                format!("the script `{file}` was not found next to this one; copy it there, or inline its commands");
             return Err(Refusal::unmodelled(what));
         };
         let nodes = nodes(&text, line).map_err(|(at, why)| format!("line {at} of `{file}`: {why}"))?;
         self.call(&nodes, arguments);
-        // `exit` ends the other one only.
+        // `exit` ends only the called script.
         self.state.jump = None;
         Ok(Done::Aside)
     }
 
-    /// `source FILE`: its commands are as good as those of this script.
+    /// Runs `source FILE` in the current shell.
     pub(super) fn read_in(&mut self, line: usize, words: &[String]) -> Result {
         let Some(file) = words.first() else { return Ok(Done::Aside) };
         match self.scripts.get(plain(file)).cloned() {
@@ -43,16 +44,16 @@ impl Shell {
                 Ok(Done::Aside)
             }
             None if self.is_other_script(file) => {
-                let what = format!("`{file}` is not beside this script: functions that stand there are not known");
+                let what = format!("`{file}` was not found next to this script, so its functions are unknown");
                 Err(Refusal::unmodelled(what))
             }
-            // Settings of a shell, such as `~/.bashrc`.
+            // Shell configuration, such as `~/.bashrc`.
             None => Ok(Done::Aside),
         }
     }
 }
 
-/// The commands of another file. What comes of them is told where it is called.
+/// Parses another file. All its commands are attributed to `line`, where it is called.
 fn nodes(text: &str, line: usize) -> std::result::Result<Vec<parse::Node>, lex::LexError> {
     let mut tokens = lex::tokens(text, 1)?;
     let parsed = parse::parse(&tokens);

@@ -1,4 +1,4 @@
-//! `tc`: the queueing disciplines of a device, and which packets get into which.
+//! `tc`: the qdiscs, classes and filters of a network device.
 
 use models::time::Span;
 
@@ -12,10 +12,10 @@ use crate::fault::{Fault, Ports, Route};
 use crate::netem::{Loss, Netem};
 use crate::units::Share;
 
-/// From here on a class limits nothing that anybody notices.
+/// Rate from which a class is treated as unlimited, in bit/s.
 const FAST: u64 = 10_000_000_000;
 
-/// A device and what hangs on it.
+/// The traffic control configuration of a device.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Device {
     disciplines: Vec<Discipline>,
@@ -25,7 +25,7 @@ pub(super) struct Device {
 
 #[derive(Clone, Debug)]
 struct Discipline {
-    /// `root`, or the class that it hangs on.
+    /// `root`, or the class to which the qdisc is attached.
     parent: String,
     kind: Kind,
     line: usize,
@@ -34,13 +34,13 @@ struct Discipline {
 
 #[derive(Clone, Debug)]
 enum Kind {
-    /// netem, and tbf, which is only a rate.
+    /// netem, or tbf as a netem with only a rate.
     Netem(Box<Netem>),
-    /// The class that gets what no filter takes, if there is one.
+    /// A classful qdisc, with the class for packets that no filter matches.
     Classes(Option<String>),
     /// Filters without a queue: `ingress` and `clsact`.
     Gate,
-    /// Fair queues and their like.
+    /// A qdisc without a simulated effect, such as a fair queue.
     Plain,
 }
 
@@ -57,12 +57,12 @@ struct Filter {
     destination: Vec<String>,
     ports: Ports,
     drops: bool,
-    /// At the entrance of the device.
+    /// Whether the filter applies to ingress traffic.
     incoming: bool,
     preference: String,
 }
 
-/// Carries out a command.
+/// Simulates a `tc` command.
 pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     if let Some(text) = behind(words, "<<") {
         for (number, text) in text.lines().enumerate() {
@@ -85,10 +85,10 @@ pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
         let hint = crate::nearest::hint(verb, ["add", "del", "change", "replace", "show"]);
         return Err(format!("tc has no command `{object_name} {verb}`{hint}").into());
     }
-    let name = behind(rest, "dev").ok_or("`dev` is missing: which interface? as in `dev eth0`")?.to_owned();
+    let name = behind(rest, "dev").ok_or("the interface is missing, as in `dev eth0`")?.to_owned();
     if name == "lo" {
         return Err(Refusal::unmodelled(
-            "`lo` carries only what a machine says to itself; the cluster talks over another interface",
+            "`lo` carries only traffic within the host; the cluster uses another interface",
         ));
     }
     let state = format!("tc:{}:{name}", shell.here);
@@ -99,7 +99,7 @@ pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
         "filter" => filter(shell, &mut device, verb, rest)?,
         other => {
             let hint = crate::nearest::hint(other, ["qdisc", "class", "filter"]);
-            return Err(format!("tc has no `{other}`{hint}").into());
+            return Err(format!("tc has no object `{other}`{hint}").into());
         }
     }
     let effects = device.effects(&shell.here, name.starts_with("ifb"));
@@ -108,7 +108,7 @@ pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     Ok(Done::Taken)
 }
 
-/// `1:0`, `1:` and `1` are the same.
+/// Normalises a handle: `1:0`, `1:` and `1` are the same.
 fn id(text: &str) -> String {
     let text = text.strip_suffix(":0").unwrap_or(text);
     if text.contains(':') { text.to_owned() } else { format!("{text}:") }
@@ -141,7 +141,7 @@ fn discipline(shell: &mut Shell, device: &mut Device, line: usize, verb: &str, w
             }
             None => shell.remark_on_state(
                 Severity::Notice,
-                "there is nothing to delete here; tc ends with status 2, so let the script go on (`|| true`)",
+                "there is nothing to delete; tc exits with status 2, so add `|| true` to let the script continue",
             ),
         }
         return Ok(());
@@ -151,13 +151,16 @@ fn discipline(shell: &mut Shell, device: &mut Device, line: usize, verb: &str, w
             let before = device.disciplines[at].line;
             shell.remark_on_state(
                 Severity::Error,
-                format!("a qdisc is there already, since line {before}: tc refuses this with `Exclusivity flag on, cannot modify`. Say `replace`, or delete the old one first"),
+                format!(
+                    "a qdisc already exists, from line {before}; tc fails with `Exclusivity flag on, cannot \
+                     modify`. Use `replace`, or delete the old qdisc first"
+                ),
             );
-            shell.differs("taken as if it were `replace`");
+            shell.differs("treated as `replace`");
         }
         ("change", None) => {
-            shell.remark_on_state(Severity::Error, "there is nothing to change: say `add` or `replace`");
-            shell.differs("taken as if it were `add`");
+            shell.remark_on_state(Severity::Error, "there is no qdisc to change; use `add` or `replace`");
+            shell.differs("treated as `add`");
         }
         _ => {}
     }
@@ -171,7 +174,7 @@ fn discipline(shell: &mut Shell, device: &mut Device, line: usize, verb: &str, w
         let others: Vec<&Netem> = others.filter_map(|(_, other)| other.netem()).collect();
         let doubles = |netem: &Netem| netem.duplicate.share != Share::NONE;
         if !others.is_empty() && (doubles(netem) || others.iter().any(|other| doubles(other))) {
-            shell.warn("kernels since 2025 refuse a netem with `duplicate` beside another one on the same device");
+            shell.warn("kernels since 2025 reject a netem with `duplicate` if the device has another netem");
         }
     }
     if let Some(at) = there {
@@ -181,7 +184,7 @@ fn discipline(shell: &mut Shell, device: &mut Device, line: usize, verb: &str, w
     Ok(())
 }
 
-/// The kind of a discipline, by its options.
+/// Parses the kind of a qdisc and its options.
 fn kind(shell: &mut Shell, device: &Device, old: Option<usize>, words: &[String]) -> Result<Kind> {
     let kinds = [
         "netem",
@@ -218,11 +221,11 @@ fn kind(shell: &mut Shell, device: &Device, old: Option<usize>, words: &[String]
         }
         let unknown = unknown.unwrap_or_default();
         return Err(match unknown {
-            "" => "which discipline? as in `netem delay 100ms`".into(),
+            "" => "the qdisc is missing, as in `netem delay 100ms`".into(),
             "delay" | "loss" | "corrupt" | "duplicate" | "rate" => {
                 format!("`netem` is missing before `{unknown}`").into()
             }
-            word => Refusal::from(format!("tc knows no discipline `{word}`{}", crate::nearest::hint(word, kinds))),
+            word => Refusal::from(format!("tc has no qdisc `{word}`{}", crate::nearest::hint(word, kinds))),
         });
     };
     let rest = &words[at + 1..];
@@ -241,14 +244,14 @@ fn kind(shell: &mut Shell, device: &Device, old: Option<usize>, words: &[String]
             let text =
                 behind(rest, "rate").ok_or("tbf needs a `rate`, as in `tbf rate 1mbit burst 32kbit latency 400ms`")?;
             netem::unknown(text)?;
-            let (rate, _) =
-                tc_rate(text).ok_or_else(|| format!("`{text}` is no rate for tc; expected such as 1mbit"))?;
-            // `latency` bounds the queue: what would wait longer is dropped.
+            let (rate, _) = tc_rate(text)
+                .ok_or_else(|| format!("`{text}` is not a valid tc rate; expected a value such as 1mbit"))?;
+            // `latency` bounds the queue: a packet that would wait longer is dropped.
             let limit = behind(rest, "latency").and_then(tc_time).map(|(span, _)| {
                 let bytes = u128::from(span.as_ns()) * u128::from(rate) / 8_000_000_000;
                 u32::try_from(bytes / 1_500).unwrap_or(u32::MAX).max(1)
             });
-            shell.differs("the bucket's burst is left out");
+            shell.differs("the burst size of the token bucket is ignored");
             Kind::Netem(Box::new(Netem { rate: Some(rate), limit, ..Netem::default() }))
         }
         "htb" | "hfsc" => {
@@ -258,7 +261,7 @@ fn kind(shell: &mut Shell, device: &Device, old: Option<usize>, words: &[String]
         }
         "prio" => {
             let handle = behind(words, "handle").map_or("1:".to_owned(), id);
-            // The band of ordinary packets, from 0.
+            // The band for best-effort packets, counted from 0.
             let band = behind(rest, "priomap").and_then(|band| band.parse::<u8>().ok()).unwrap_or(1);
             Kind::Classes(Some(format!("{handle}{}", band.saturating_add(1))))
         }
@@ -268,7 +271,7 @@ fn kind(shell: &mut Shell, device: &Device, old: Option<usize>, words: &[String]
     })
 }
 
-/// `change` and `replace` leave some fields of a netem as they were.
+/// Merges a new netem with the old one, of which `change` and `replace` keep some fields.
 fn kept(shell: &mut Shell, old: &Netem, new: Netem, words: &[String]) -> Netem {
     let mut netem = new;
     let mut still = Vec::new();
@@ -279,11 +282,11 @@ fn kept(shell: &mut Shell, old: &Netem, new: Netem, words: &[String]) -> Netem {
     }
     if let (false, Some(rate)) = (given("rate"), old.rate) {
         (netem.rate, netem.overhead, netem.cell) = (old.rate, old.overhead, old.cell);
-        still.push(format!("holds {}", crate::units::show_rate(rate)));
+        still.push(format!("limits the rate to {}", crate::units::show_rate(rate)));
     }
     if let (false, Some(_)) = (given("slot"), old.slot) {
         netem.slot = old.slot;
-        still.push("has its slots".to_owned());
+        still.push("uses slots".to_owned());
     }
     if let (Loss::Random(new), Loss::Random(old)) = (&mut netem.loss, old.loss)
         && new.share != Share::NONE
@@ -291,10 +294,14 @@ fn kept(shell: &mut Shell, old: &Netem, new: Netem, words: &[String]) -> Netem {
         && old.correlation != Share::NONE
     {
         new.correlation = old.correlation;
-        still.push(format!("has the correlation {}", old.correlation));
+        still.push(format!("has a loss correlation of {}", old.correlation));
     }
     if !still.is_empty() {
-        shell.warn(format!("the qdisc still {}: `change` and `replace` keep what the new command does not name. Delete it and add it anew", still.join(" and ")));
+        shell.warn(format!(
+            "the qdisc still {}: `change` and `replace` keep options that the new command omits. Delete the qdisc \
+             and add it again",
+            still.join(" and ")
+        ));
     }
     netem
 }
@@ -307,9 +314,10 @@ fn class(shell: &mut Shell, device: &mut Device, verb: &str, words: &[String]) -
     }
     let text = behind(words, "ceil").or_else(|| behind(words, "rate")).unwrap_or("100gbit");
     netem::unknown(text)?;
-    let (rate, bytes) = tc_rate(text).ok_or_else(|| format!("`{text}` is no rate for tc; expected such as 100mbit"))?;
+    let (rate, bytes) =
+        tc_rate(text).ok_or_else(|| format!("`{text}` is not a valid tc rate; expected a value such as 100mbit"))?;
     if bytes {
-        shell.remark(Severity::Notice, format!("`{text}` is bytes a second for tc"));
+        shell.remark(Severity::Notice, format!("tc reads `{text}` as bytes per second"));
     }
     device.classes.push(Class { id: class, rate });
     Ok(())
@@ -327,7 +335,11 @@ fn filter(shell: &mut Shell, device: &mut Device, verb: &str, words: &[String]) 
     if let Some(action) = words.iter().position(|word| word == "action") {
         let rest = &words[action + 1..];
         if rest.iter().any(|word| word == "probability") {
-            return Err("`action drop probability` does not exist: use netem (`loss 5%`) in a class of its own, or `action pass random netrand drop 20` for one in 20".into());
+            return Err(
+                "`action drop probability` does not exist; use netem (`loss 5%`) in a separate class, or `action \
+                 pass random netrand drop 20` to drop 1 packet in 20"
+                    .into(),
+            );
         }
         filter.drops = rest.first().is_some_and(|word| word == "drop");
     }
@@ -343,7 +355,7 @@ fn filter(shell: &mut Shell, device: &mut Device, verb: &str, words: &[String]) 
                 let different = ports::read(value(), list).map_err(Refusal::unmodelled)?;
                 different.into_iter().for_each(|text| shell.differs(text));
             }
-            "fw" => shell.differs("which packets bear the mark is not known: all are meant"),
+            "fw" => shell.differs("the packets that carry the mark are unknown; assuming all packets"),
             _ => {}
         }
     }
@@ -356,14 +368,14 @@ impl Discipline {
         if let Kind::Netem(netem) = &self.kind { Some(netem) } else { None }
     }
 
-    /// Whether anybody notices it.
+    /// Returns whether the qdisc affects traffic.
     fn shapes(&self) -> bool {
         self.netem().is_some_and(|netem| *netem != Netem::default())
     }
 }
 
 impl Device {
-    /// What happens to the packets of the machine `here`, or to those for it where the device stands for what comes in.
+    /// Returns the faults for the outgoing packets of the host `here`, or for its incoming packets if `reversed`.
     fn effects(&self, here: &str, reversed: bool) -> Vec<Effect> {
         let mut effects = Vec::new();
         let default = self.disciplines.iter().find_map(|discipline| match &discipline.kind {

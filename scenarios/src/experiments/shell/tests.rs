@@ -13,7 +13,7 @@ fn cluster() -> Scenario {
     library::find("stretch-cluster").and_then(|entry| entry.scenario().map_err(|e| format!("{e:?}"))).unwrap()
 }
 
-/// The schedule that a script becomes on the stretch cluster, a line each; the scenario file says the same.
+/// Imports a script onto the stretch cluster and returns one line per fault. Also checks the YAML round trip.
 fn schedule(text: &str, targets: &[(&str, &str)]) -> Vec<String> {
     let targets = targets.iter().map(|(name, who)| ((*name).to_owned(), (*who).to_owned())).collect();
     let given = Given { targets, ..Given::default() };
@@ -51,9 +51,9 @@ sleep 5
 }
 
 #[test]
-fn a_second_add_is_told_as_tc_refuses_it() {
+fn a_second_add_is_an_error_as_in_tc() {
     let found = script("tc qdisc add dev eth0 root netem loss 10%\ntc qdisc add dev eth0 root netem corrupt 5%\n");
-    assert!(said(&found, 2).contains("error: a qdisc is there already, since line 1"), "{found:?}");
+    assert!(said(&found, 2).contains("error: a qdisc already exists, from line 1"), "{found:?}");
     assert!(matches!(found.steps[1].verdict, Verdict::Differs(_)));
     let found = script("tc qdisc add dev eth0 root netem loss 10% 25%");
     assert!(said(&found, 1).contains("loses 1."), "{found:?}");
@@ -63,7 +63,7 @@ sleep 1
 tc qdisc replace dev eth0 root netem loss 1%
 ";
     let found = script(text);
-    assert!(said(&found, 3).contains("still corrupts 3% and holds 1mbit"), "{found:?}");
+    assert!(said(&found, 3).contains("still corrupts 3% and limits the rate to 1mbit"), "{found:?}");
 }
 
 #[test]
@@ -82,7 +82,7 @@ iptables -D OUTPUT -d 10.0.0.3 -j DROP
 }
 
 #[test]
-fn who_is_not_known_is_asked_for_once() {
+fn an_unknown_target_is_asked_for_once() {
     let text = "iptables -A INPUT -s 10.0.0.9 -j DROP\niptables -A OUTPUT -d 10.0.0.9 -j DROP\n";
     let questions = onto(&script(text), &cluster(), &Given::default()).unwrap_err();
     let names: Vec<_> = questions.iter().map(|(line, question)| (*line, question.name.as_str())).collect();
@@ -162,7 +162,7 @@ nft add rule ip x input tcp dport 9092 ct state new drop
 }
 
 #[test]
-fn disks_clocks_and_machines_go_wrong_too() {
+fn disk_clock_and_host_faults_are_imported() {
     let text = r#"fallocate -l 50G /data/fill.disk
 echo "8:0 wbps=1048576" > /sys/fs/cgroup/io.max
 date -s '+5 minutes'
@@ -174,17 +174,17 @@ ip link set eth0 down
     assert_eq!(found.len(), 4, "{found:?}");
     assert!(found[0].starts_with("0..10 full disk of ") && found[3].starts_with("10..300 link down at "), "{found:?}");
     let found = script(text);
-    assert!(said(&found, 2).contains("error: the root control group has no io.max"), "{found:?}");
+    assert!(said(&found, 2).contains("error: this fails because the root cgroup has no io.max"), "{found:?}");
 }
 
-/// A mistake, and a word of what is said about it.
+/// Each row holds a mistake and a fragment of the expected remark.
 #[test]
-fn mistakes_are_told_as_a_colleague_would() {
+fn common_mistakes_are_reported() {
     use Severity::{Error, Warning};
     for (text, severity, word) in [
         ("iptables -A OUTPUT -d a -j DELAY", Error, "netem delay"),
         ("iptables -A INPUT -j DROP", Warning, "your own ssh"),
-        ("iptables -F", Warning, "everybody's rules"),
+        ("iptables -F", Warning, "the rules of Docker"),
         ("tc qdisc add dev eth0 root netem delay 100", Warning, "without a unit"),
         ("tc qdisc add dev eth0 netem delay 100ms", Error, "`root` is missing"),
         ("tc qdisc add dev eth0 root netem dealy 100ms", Error, "did you mean `delay`"),
@@ -195,7 +195,7 @@ fn mistakes_are_told_as_a_colleague_would() {
         ("systemctl retsart kafka", Error, "did you mean `restart`"),
         ("docker pasue kafka1", Error, "did you mean `pause`"),
         ("kill -KLIL 12", Error, "did you mean `KILL`"),
-        ("systemctl stop firewalld", Warning, "cuts nobody off"),
+        ("systemctl stop firewalld", Warning, "does not partition"),
     ] {
         let found = script(text);
         let remarks: Vec<_> = found.steps.iter().flat_map(|step| &step.remarks).collect();
@@ -204,7 +204,7 @@ fn mistakes_are_told_as_a_colleague_would() {
 }
 
 #[test]
-fn no_script_is_too_strange_to_be_read() {
+fn malformed_scripts_do_not_panic_or_hang() {
     let deep = format!("{}tc{}", "( ".repeat(5_000), " )".repeat(5_000));
     assert!(read(&deep, &Given::default()).unwrap_err().text.contains("deep"));
     assert!(read("echo 'a", &Given::default()).unwrap_err().text.contains("never closed"));
@@ -213,7 +213,7 @@ fn no_script_is_too_strange_to_be_read() {
 }
 
 #[test]
-fn sound_commands_are_not_accused() {
+fn valid_commands_get_no_remarks() {
     for text in [
         "docker rm -f client > /dev/null",
         "pumba netem delay --help",
@@ -225,7 +225,7 @@ fn sound_commands_are_not_accused() {
     }
 }
 
-/// A script with arguments, a library and settings beside it.
+/// Imports a script with arguments and neighbouring files, and returns one line per fault.
 fn with_files(text: &str, files: &[(&str, &str)], arguments: &[&str]) -> Vec<String> {
     let own = |(name, text): &(&str, &str)| ((*name).to_owned(), (*text).to_owned());
     let values = (1..).zip(arguments).map(|(at, word)| (format!("{at}"), (*word).to_owned())).collect();
@@ -311,13 +311,13 @@ main "$@"
 }
 
 #[test]
-fn who_is_drawn_once_is_the_same_until_the_next_draw() {
+fn a_random_target_stays_the_same_until_the_next_pick() {
     let twice = "POD=$(kubectl get pods -l app=kafka -o name | shuf -n 1)\n\
                  kubectl delete $POD --force\nsleep 60\nkubectl delete $POD --force\n";
     let experiment = script(twice);
     let placed = onto(&experiment, &cluster(), &Given::default()).unwrap();
     assert!(placed.scenario.faults.iter().all(|planned| planned.choice.is_none()), "{:?}", placed.scenario.faults);
-    assert!(placed.lines[0].text.contains("whom the script draws once is the first one here"), "{:?}", placed.lines);
+    assert!(placed.lines[0].text.contains("always uses the first candidate"), "{:?}", placed.lines);
     assert_eq!(
         experiment.steps[1].words,
         "kubectl delete $(kubectl get pods -l app=kafka -o name | shuf -n 1) --force"
@@ -325,7 +325,7 @@ fn who_is_drawn_once_is_the_same_until_the_next_draw() {
     let anew = format!("for i in 1 2; do\n{}\ndone\n", twice.rsplit_once("sleep").unwrap().0);
     let placed = onto(&script(&anew), &cluster(), &Given::default()).unwrap();
     assert_eq!(placed.scenario.faults.iter().filter(|planned| planned.choice.is_some()).count(), 2);
-    // Words of a list that is printed and shuffled are those of whoever lists it.
+    // Shuffling an echoed list picks among the pods of the command that produced it.
     let echoed = "ALL=$(kubectl get pods -l app=kafka -o name)\nfor pod in $(echo \"$ALL\" | tr ' ' '\\n' | shuf | head -n 1); do\n\
                   kubectl delete $pod --force\ndone\n";
     let placed = onto(&script(echoed), &cluster(), &Given::default()).unwrap();
@@ -333,7 +333,7 @@ fn who_is_drawn_once_is_the_same_until_the_next_draw() {
 }
 
 #[test]
-fn functions_may_find_whom_a_command_hits() {
+fn functions_may_look_up_the_target() {
     for text in [
         "victim() { kubectl get pods -l app=kafka -o name | head -n 1; }\nkubectl delete \"$(victim)\" --force",
         "container_of() { local id=$(docker ps -qf name=$1); if [ -z \"$id\" ]; then exit 1; fi; echo $id; }\n\
@@ -363,11 +363,11 @@ fn objects_that_a_script_applies_are_read_and_end_as_it_deletes_them() {
     );
     let found = schedule(&text, &[]);
     assert_eq!(found, ["0..20 cut kafka2.lon <-> all others (new connections only)"]);
-    // Some are let through: that is no cut.
+    // A policy that allows all traffic causes no partition.
     let open = "kubectl apply -f - <<END\nkind: NetworkPolicy\nspec: {podSelector: {}, ingress: [{}]}\nEND\n";
     assert_eq!(schedule(open, &[]), [""; 0]);
     let some = "kubectl apply -f - <<END\nkind: NetworkPolicy\nspec: {podSelector: {}, ingress: [{from: [{podSelector: {}}]}]}\nEND\n";
-    assert!(matches!(&script(some).steps[0].verdict, Verdict::Refused(why) if why.contains("lets some through")));
+    assert!(matches!(&script(some).steps[0].verdict, Verdict::Refused(why) if why.contains("allows some traffic")));
 
     let chaos = |end: &str| {
         format!(
@@ -383,7 +383,7 @@ fn objects_that_a_script_applies_are_read_and_end_as_it_deletes_them() {
     begins(&chaos("sleep 60\nkubectl delete networkchaos slow\n"), "10..50 delay +100ms");
     begins(&chaos("sleep 5\nkubectl delete networkchaos --all\nsleep 60\n"), "10..15 delay +100ms");
 
-    // The same in a file beside the script.
+    // The same policy in a neighbouring file.
     let scripts = [("cut.yaml".to_owned(), policy("x"))].into();
     let given = Given { scripts, ..Given::default() };
     let experiment = read("kubectl apply -f k8s/cut.yaml\nsleep 9\nkubectl delete -f k8s/cut.yaml\n", &given).unwrap();
@@ -392,7 +392,7 @@ fn objects_that_a_script_applies_are_read_and_end_as_it_deletes_them() {
 }
 
 #[test]
-fn where_a_test_is_open_the_branch_that_does_something_is_taken() {
+fn an_undecided_test_takes_the_branch_that_injects_a_fault() {
     let text = |otherwise: &str| {
         format!(
             "log() {{ echo \"$(date) $*\"; }}\nPOD=$(kubectl get pods -l app=kafka -o name | head -n 1)\n\
@@ -401,7 +401,7 @@ fn where_a_test_is_open_the_branch_that_does_something_is_taken() {
     };
     let here = [("here", "zk1")];
     assert_eq!(schedule(&text("kubectl delete \"$POD\" --force"), &here).len(), 2);
-    // What ends the script, or only cleans up, is for when all is not well.
+    // A branch that exits or only cleans up is an error path.
     assert_eq!(schedule(&text("kubectl delete \"$POD\" --force; exit 1"), &here).len(), 1);
     assert_eq!(schedule(&text("tc qdisc del dev eth0 root"), &here).len(), 1);
 }
@@ -423,7 +423,7 @@ fn loops_by_the_clock_take_their_time() {
 }
 
 #[test]
-fn objects_may_stand_in_a_file_that_the_script_writes() {
+fn objects_may_be_in_a_file_that_the_script_writes() {
     let text = "FILE=$(mktemp)\ncat > \"$FILE\" <<END\napiVersion: chaos-mesh.org/v1alpha1\nkind: PodChaos\nmetadata: {name: x}\nspec: \
                 {action: pod-kill, mode: all, selector: {labelSelectors: {app: zookeeper}}}\nEND\nkubectl apply -f \"$FILE\"\n";
     let found = schedule(text, &[]);
@@ -433,7 +433,7 @@ fn objects_may_stand_in_a_file_that_the_script_writes() {
 }
 
 #[test]
-fn a_line_that_is_reached_once_is_told_as_taken() {
+fn a_line_that_is_reached_once_is_reported_as_imported() {
     let text = "cut() { docker pause kafka1; sleep 9; docker unpause kafka1; }\n\
                 case both in\n  one) cut ;;\n  both) cut ;;\nesac\n";
     let verdicts: Vec<_> = script(text).steps.into_iter().map(|step| step.verdict).collect();
@@ -441,7 +441,7 @@ fn a_line_that_is_reached_once_is_told_as_taken() {
 }
 
 #[test]
-fn who_gives_no_arguments_gets_the_defaults() {
+fn defaults_apply_without_arguments() {
     for test in [
         "if [[ $# -gt 0 ]]; then WHO=\"$1\"; fi",
         "[ -n \"$1\" ] && WHO=$1",
@@ -462,7 +462,7 @@ fn who_gives_no_arguments_gets_the_defaults() {
 }
 
 #[test]
-fn a_script_that_asks_for_the_leader_hits_whoever_leads_then() {
+fn a_leader_lookup_targets_the_leader_at_that_time() {
     let ask = "docker exec kafka1 kafka-topics --describe --topic a --bootstrap-server kafka1:9092";
     let text = format!(
         "for i in 1 2; do\n  L=$({ask} | grep 'Partition: 0' | awk '{{print $6}}')\n  docker stop kafka$L\n  sleep 30\n  docker start kafka$L\n  sleep 60\ndone"
@@ -503,7 +503,7 @@ docker unpause kafka1
 }
 
 #[test]
-fn a_guard_that_may_be_content_does_not_end_the_script() {
+fn a_guard_that_may_pass_does_not_end_the_script() {
     let text = "
 fail() { echo \"$*\" >&2; exit 1; }
 guard() {
@@ -541,7 +541,7 @@ docker unpause kafka2
 }
 
 #[test]
-fn pods_that_a_script_makes_itself_are_nobody_here() {
+fn pods_that_a_script_creates_are_not_targets() {
     let text = "
 kubectl run probe --image=curlimages/curl -- sleep 60
 cat <<EOF | kubectl apply -f -
@@ -559,20 +559,20 @@ kubectl delete pod kafka-0 --force --grace-period=0
 }
 
 #[test]
-fn changed_containers_are_told_as_not_taken() {
+fn changed_containers_are_reported_as_skipped() {
     let found = script("kubectl patch deployment kafka -p '{\"spec\": {\"containers\": [{\"command\": [\"exit\"]}]}}'");
     assert!(matches!(&found.steps[0].verdict, Verdict::Refused(why) if why.contains("other containers")), "{found:?}");
 }
 
 #[test]
-fn a_container_may_tell_toxiproxy() {
+fn a_container_may_call_toxiproxy() {
     let text = "docker-compose run tools curl -s -XPOST -d '{\"type\": \"latency\", \"attributes\": {\"latency\": 2000}}' http://toxi:8474/proxies/kafka1/toxics";
     let found = schedule(text, &[]);
     assert!(found.len() == 1 && found[0].contains("delay +2s"), "{found:?}");
 }
 
 #[test]
-fn what_a_script_starts_itself_is_its_own() {
+fn killing_a_background_helper_is_not_a_fault() {
     let text = "
 FIRST=$1
 PERIOD=${FIRST:-20}
@@ -589,7 +589,7 @@ kill -9 $LOAD
 }
 
 #[test]
-fn a_script_that_asks_for_arguments_says_what_it_could_do() {
+fn uncalled_functions_are_reported_if_arguments_are_missing() {
     let text = "
 slow() { tc qdisc add dev eth0 root netem delay 9ms; }
 usage() { echo 'usage: ...'; exit 0; }
@@ -626,7 +626,7 @@ pumba --interval 10s kill kafka-4
 }
 
 #[test]
-fn what_is_no_fault_of_the_cluster_is_told_as_such() {
+fn commands_that_are_not_cluster_faults_are_reported() {
     let text = "
 docker build -t generator .
 while true; do
@@ -640,8 +640,11 @@ docker stop kafka-ui
     let placed = onto(&read(text, &given).unwrap(), &cluster(), &given).unwrap();
     let told: Vec<String> = placed.lines.iter().map(|line| format!("{}: {}", line.line, line.text)).collect();
     assert_eq!(placed.scenario.faults.len(), 10, "{told:?}");
-    assert!(told[0].contains("50MiB fill no disk"), "{told:?}");
-    assert!(told[1].starts_with("5: taken with a difference") && told[1].contains("10 times here"), "{told:?}");
+    assert!(told[0].contains("50MiB is too small"), "{told:?}");
+    assert!(
+        told[1].starts_with("5: taken with a difference") && told[1].contains("simulating 10 iterations"),
+        "{told:?}"
+    );
     assert!(told[3].starts_with("8: not taken: docker stop kafka-ui"), "{told:?}");
     assert!(placed.assumed.iter().any(|text| text.contains("`kafka-ui` is no server")), "{:?}", placed.assumed);
 }

@@ -11,48 +11,48 @@ use crate::fault::{Fault, Route};
 use crate::netem::{Correlated, Loss, Netem};
 use crate::units::{parse_span, show_span};
 
-/// The state that an experiment of ChaosBlade holds, by the command that made it.
+/// Prefix of the timeline key of a ChaosBlade experiment. The arguments of `blade create` follow it.
 const BLADE: &str = "blade:";
 
 fn refused<T>((severity, text): (Severity, String)) -> Result<T> {
     Err(Refusal { severity, text })
 }
 
-/// What others than scripts need, who run commands too.
+/// The interface for importers of other formats that contain shell commands.
 impl Shell {
-    /// Time goes by.
+    /// Advances the simulated time.
     pub(in crate::experiments) fn wait(&mut self, span: Span) {
         self.timeline.wait(span);
     }
 
-    /// The time since the beginning.
+    /// Returns the time since the start of the experiment.
     pub(in crate::experiments) fn now(&self) -> Span {
         self.timeline.now
     }
 
-    /// What ran in the background takes no time.
+    /// Rewinds the time after an action that ran in the background.
     pub(in crate::experiments) fn back_to(&mut self, now: Span) {
         self.timeline.now = now;
     }
 
-    /// What was told since there were so many steps.
+    /// Returns the steps after the first `count`.
     pub(in crate::experiments) fn steps_since(&self, count: usize) -> &[Step] {
         self.steps.get(count..).unwrap_or_default()
     }
 
-    /// All that lasts is over.
+    /// Ends all active faults.
     pub(in crate::experiments) fn undo_all(&mut self, line: usize) {
         self.undo("", line);
         self.timeline.assumed = false;
         (self.devices, self.filters) = Default::default();
     }
 
-    /// What these states do is over.
+    /// Ends the faults whose timeline key starts with `beginning`.
     pub(in crate::experiments) fn undo(&mut self, beginning: &str, line: usize) {
         self.timeline.states(beginning).iter().for_each(|state| self.timeline.set(state, Vec::new(), line));
     }
 
-    /// A line of a script.
+    /// Runs a line of shell text.
     pub(in crate::experiments) fn line(&mut self, line: usize, text: &str) {
         if let Err(text) = self.run_text(text, line) {
             let remarks = vec![Remark { severity: Severity::Error, text: text.clone() }];
@@ -60,14 +60,14 @@ impl Shell {
         }
     }
 
-    /// A line of a script on another machine.
+    /// Runs a line of shell text on another host.
     pub(in crate::experiments) fn at(&mut self, place: &str, line: usize, text: &str) {
         let before = std::mem::replace(&mut self.here, place.to_owned());
         self.line(line, text);
         self.here = before;
     }
 
-    /// An action that is no command, with its words and the state that it sets.
+    /// Records an action that is not a shell command. `state` is its timeline key.
     pub(in crate::experiments) fn deed(
         &mut self,
         line: usize,
@@ -93,7 +93,7 @@ impl Shell {
         self.steps.push(Step { line, words, verdict, remarks });
     }
 
-    /// Does what a tool does, until it is over by itself or `state` is ended.
+    /// Starts a tool's faults. They last for their own duration, or else until `state` is ended.
     pub(super) fn does(&mut self, line: usize, state: &str, deed: Deed) {
         self.remarks.extend(deed.remarks);
         deed.differences.into_iter().for_each(|text| self.differs(text));
@@ -104,7 +104,7 @@ impl Shell {
     }
 }
 
-/// `blade create ...`, `blade destroy UID`
+/// Simulates `blade create ...` and `blade destroy UID`.
 pub(super) fn blade(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     match words.first().map(String::as_str) {
         Some("create" | "c") => {
@@ -118,7 +118,7 @@ pub(super) fn blade(shell: &mut Shell, line: usize, words: &[String]) -> Result 
             let all = shell.timeline.states(BLADE);
             let named = all.iter().filter(|state| text.contains(&state[BLADE.len()..])).cloned().collect::<Vec<_>>();
             if named.is_empty() {
-                shell.differs("nothing says which experiment has this number: all are ended");
+                shell.differs("the experiment with this UID is unknown; ending all experiments");
             }
             let ended = if named.is_empty() { all } else { named };
             ended.iter().for_each(|state| shell.timeline.set(state, Vec::new(), line));
@@ -136,20 +136,22 @@ pub(super) fn blade(shell: &mut Shell, line: usize, words: &[String]) -> Result 
     }
 }
 
-/// How often what a tool repeats without an end is carried out here.
+/// Number of times that an endlessly repeated action is simulated.
 const ROUNDS: u64 = 3;
-/// What lasts longer than this lasts for good.
+/// Duration from which a fault is treated as permanent.
 const FOR_GOOD: Span = Span::from_secs(24 * 3_600);
 
-/// `pumba netem --duration 5m delay ...`, which waits until it is over.
+/// Simulates a command such as `pumba netem --duration 5m delay ...`, which blocks for its duration.
 pub(super) fn pumba(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     let deed = pumba::run(&pumba_words(words)).or_else(refused)?;
     let every = match super::command::option(words, &["--interval", "-i"]) {
-        Some(text) => Some(seconds(text).ok_or_else(|| format!("`--interval {text}`: expected such as 30s"))?),
+        Some(text) => {
+            Some(seconds(text).ok_or_else(|| format!("`--interval {text}`: expected a duration such as 30s"))?)
+        }
         None => None,
     };
     if let Some(every) = every {
-        shell.differs(format!("{ROUNDS} times here, every {}", show_span(every)));
+        shell.differs(format!("simulating {ROUNDS} repetitions, one every {}", show_span(every)));
     }
     let from = shell.timeline.now;
     for round in 0..every.map_or(1, |_| ROUNDS) {
@@ -162,7 +164,7 @@ pub(super) fn pumba(shell: &mut Shell, line: usize, words: &[String]) -> Result 
             }
             Some(_) => shell.does(line, &format!("pumba:{line}:{}", words.join(" ")), Deed { length: None, ..deed }),
             None => {
-                // Who was killed or stopped is down until he is started, or killed again.
+                // A killed or stopped container stays down until it is started, unless the action repeats.
                 shell.remarks.extend(deed.remarks);
                 deed.effects.into_iter().for_each(|effect| super::process::down(shell, line, effect, every.is_some()));
             }
@@ -171,7 +173,7 @@ pub(super) fn pumba(shell: &mut Shell, line: usize, words: &[String]) -> Result 
     Ok(Done::Taken)
 }
 
-/// What was typed, with the names of those whose addresses were looked up. The network of all containers limits nothing.
+/// Replaces address lookups in the arguments with target names. A `--target` for the whole subnet is dropped.
 fn pumba_words(words: &[String]) -> Vec<String> {
     let mut typed: Vec<String> = Vec::new();
     for word in words {
@@ -184,17 +186,21 @@ fn pumba_words(words: &[String]) -> Vec<String> {
     typed
 }
 
-/// `someproxy --upstream HOST:PORT --delay 100ms --loss-rate 0.05`: a proxy of somebody's own, by what its flags say.
+/// Infers a custom proxy from its flags, as in `someproxy --upstream HOST:PORT --delay 100ms --loss-rate 0.05`.
 pub(super) fn unknown(shell: &mut Shell, line: usize, name: &str, words: &[String]) -> Result {
     let (flags, _) = blade::flags(words);
     let get = |names: &[&str]| names.iter().find_map(|name| flags.get(*name)).filter(|value| !value.is_empty());
     let Some(upstream) = get(&["upstream", "target", "backend"]) else { return Ok(Done::Aside) };
     let span = |names: &[&str]| match get(names) {
-        Some(text) => parse_span(text).ok_or_else(|| format!("`--{} {text}`: expected such as 100ms", names[0])),
+        Some(text) => {
+            parse_span(text).ok_or_else(|| format!("`--{} {text}`: expected a duration such as 100ms", names[0]))
+        }
         None => Ok(Span::ZERO),
     };
-    // `0.05` is a part of one, `5%` one of a hundred.
-    let share = |text: &String| fraction(text).or_else(|| percent(text)).ok_or_else(|| format!("`{text}` is no share"));
+    // Both `0.05` and `5%` are accepted.
+    let share = |text: &String| {
+        fraction(text).or_else(|| percent(text)).ok_or_else(|| format!("`{text}` is not a fraction or a percentage"))
+    };
     let loss = get(&["loss-rate", "loss", "drop-rate"]).map(share).transpose()?.unwrap_or_default();
     let loss = Loss::Random(Correlated::independent(loss));
     let netem = Netem { delay: span(&["delay", "latency"])?, jitter: span(&["jitter"])?, loss, ..Netem::default() };
@@ -208,19 +214,21 @@ pub(super) fn unknown(shell: &mut Shell, line: usize, name: &str, words: &[Strin
     different.into_iter().for_each(|text| shell.differs(text));
     let server = if matches!(host, "localhost" | "127.0.0.1") { shell.here.clone() } else { host.to_owned() };
     let route = Route { ports: ports::both(list), both_ways: true, ..Route::default() };
-    shell.differs(format!("`{name}` is not known here: it is taken for what its flags say"));
+    shell.differs(format!("`{name}` is not a known tool; its effect is inferred from its flags"));
     let deed = Deed::one(Fault::Impair { route, netem }, Whom::named(server));
     shell.does(line, &format!("{name}:{upstream}"), deed);
     Ok(Done::Taken)
 }
 
-/// `toxiproxy-cli toxic add ...`
+/// Simulates a command such as `toxiproxy-cli toxic add ...`.
 pub(super) fn toxiproxy(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     match toxiproxy::command(words).or_else(refused)? {
         toxiproxy::Command::Begin(state, deed) => shell.does(line, &state, deed),
         toxiproxy::Command::End(state) => {
             if shell.timeline.of(&state).is_empty() {
-                shell.warn("no toxic of this name was added: toxiproxy calls them TYPE_downstream unless you name them with `-n`");
+                shell.warn(
+                    "no toxic with this name was added; Toxiproxy names toxics TYPE_downstream unless you pass `-n`",
+                );
             }
             shell.timeline.set(&state, Vec::new(), line);
         }
@@ -235,11 +243,11 @@ pub(super) fn toxiproxy(shell: &mut Shell, line: usize, words: &[String]) -> Res
     Ok(Done::Taken)
 }
 
-/// `curl -X POST .../proxies/NAME/toxics -d '{"type": "latency", ...}'`
+/// Simulates calls to Toxiproxy's HTTP API, such as `curl -X POST .../proxies/NAME/toxics -d '{...}'`.
 pub(super) fn curl(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     let data = super::command::option(words, &["-d", "--data", "--data-raw", "--data-binary"]).unwrap_or_default();
     let Some(path) = words.iter().find_map(|word| word.split_once("/proxies/").map(|(_, path)| path)) else {
-        // `POST /proxies` makes one, and says where it leads.
+        // `POST /proxies` creates a proxy and gives its upstream.
         for proxy in crate::experiments::document::documents(data).unwrap_or_default() {
             if let (Some(name), Some(upstream)) = (proxy.text("name"), proxy.text("upstream")) {
                 shell.proxies.insert(name.to_owned(), toxiproxy::server(name, upstream));

@@ -1,4 +1,4 @@
-//! The machines that are set up, with the files that lie on them. Nothing is written anywhere but here.
+//! An in-memory model of the hosts being set up and their files. Nothing is written to disk.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,38 +13,38 @@ use crate::import::several::File;
 use crate::import::{Assumption, Beside, Kind, kind_of_options, project};
 use crate::limits;
 
-/// Most files, and most processes, of all machines together.
+/// Maximum number of files, and of started servers, across all hosts.
 const MAX_FILES: usize = 1_000;
-/// Most commands and tasks that are followed, loops included.
+/// Maximum number of commands and tasks that are evaluated, counting each loop iteration.
 const MAX_STEPS: usize = 20_000;
 
-/// A file on a machine.
+/// A file on a host.
 #[derive(Clone, Debug)]
 pub(in crate::import) struct Stored {
     pub(in crate::import) host: String,
     pub(in crate::import) path: String,
     pub(in crate::import) text: Text,
-    /// Whether it was written, and not only read.
+    /// Whether the file was written rather than only read.
     is_written: bool,
 }
 
-/// All machines; the one without a name is where a script runs.
+/// All hosts. The host with the empty name is the one on which the script runs.
 pub(in crate::import) struct Machines<'a> {
-    /// The one that was written last comes last.
+    /// The files, with the most recently written one last.
     files: Vec<Stored>,
-    /// The files with which servers were started, as they were then.
+    /// The configuration files of started servers, as they were at the start.
     started: Vec<Stored>,
-    /// Files of the operator that stand in for those of the same name on any machine.
+    /// Files given by the user, which replace files of the same name on any host.
     named: &'a [File<'a>],
-    /// By machine and kind: what lies there in place of the file that is shipped.
+    /// Replacements for the distribution's default files, by host and kind.
     stand_ins: Vec<(String, Kind, Text)>,
     pub(in crate::import) beside: Beside<'a>,
-    /// The operator's files that were read.
+    /// The user's files that were read.
     pub(in crate::import) taken: BTreeSet<String>,
     pub(in crate::import) remarks: Vec<Assumption>,
     /// Whether a command changed a server's configuration file in a way that could not be evaluated.
     pub(super) has_unknown_edit: bool,
-    /// The condition that nobody can decide, within which things happen now.
+    /// Location of the undecided condition around the current command, if any.
     pub(in crate::import) guess: Option<Origin>,
     pub(in crate::import) kafka: Option<Named>,
     pub(in crate::import) zookeeper: Option<ZooKeeperRelease>,
@@ -69,7 +69,7 @@ impl<'a> Machines<'a> {
         }
     }
 
-    /// Counts a step; whether it may still be made.
+    /// Counts a step, and returns whether it may still run.
     pub(in crate::import) fn goes_on(&mut self, origin: &Origin) -> bool {
         self.steps += 1;
         if self.steps == MAX_STEPS {
@@ -97,7 +97,7 @@ impl<'a> Machines<'a> {
         }
     }
 
-    /// Says that something is done to a file of a server which is not done here.
+    /// Reports an edit of a server's configuration file that cannot be evaluated.
     pub(in crate::import) fn not_followed(&mut self, origin: &Origin, what: &str, path: &str) {
         if is_configuration(path) && !paths::is_spare(path) {
             self.has_unknown_edit = true;
@@ -108,7 +108,7 @@ impl<'a> Machines<'a> {
         }
     }
 
-    /// Notes the release in the name of an archive or a folder: `kafka_2.13-3.6.1.tgz`.
+    /// Records the version in the name of an archive or directory, such as `kafka_2.13-3.6.1.tgz`.
     pub(in crate::import) fn hear(&mut self, word: &str) {
         let number = |text: &'_ str| {
             let end = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
@@ -125,24 +125,24 @@ impl<'a> Machines<'a> {
         self.stand_ins.push((host.to_owned(), kind, text));
     }
 
-    /// The file that was last known by that path, or by the one most like it.
+    /// Returns the latest file at `path`, or else the one with the most similar path.
     fn find(&self, host: &str, path: &str) -> Option<&Stored> {
         let own = self.files.iter().filter(|file| file.host == host);
         let alike = own.filter_map(|file| Some(((file.path == path, likeness(&file.path, path)?), file)));
         alike.max_by_key(|(likeness, _)| *likeness).map(|(_, file)| file)
     }
 
-    /// Whether something was put there.
+    /// Returns whether a file is known to exist.
     pub(super) fn has(&self, host: &str, path: &str) -> bool {
         self.find(host, path).is_some_and(|file| file.is_written || !file.text.lines.is_empty())
     }
 
-    /// One of the operator's files, which `by` names by a path that it has on some machine.
+    /// Returns the user's file that corresponds to a path on a host. `by` is the command that refers to it.
     pub(in crate::import) fn of_operator(&mut self, path: &str, by: &Origin) -> Option<Text> {
         let alike = self.named.iter().filter_map(|(file, text)| Some((likeness(file, path)?, *file, *text)));
         let named =
             alike.max_by_key(|(likeness, ..)| *likeness).map(|(_, file, text)| (file.to_owned(), text.to_owned()));
-        // The folder of the project has another name there, such as `/vagrant`.
+        // The project directory has another name on the host, such as `/vagrant`.
         let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).collect();
         let ends = (parts.len().saturating_sub(4)..parts.len()).map(|from| parts[from..].join("/"));
         let mut places = ends.flat_map(|end| ["", "../"].map(|up| format!("{up}{end}")));
@@ -152,7 +152,8 @@ impl<'a> Machines<'a> {
         Some(text)
     }
 
-    /// Path and text of the first of these files that there is, or of one of that name that was named. It is noted if it `counts`.
+    /// Returns the path and text of the first of `places` that exists, or else of a given file with the same name.
+    /// Records the file as read if `counts`.
     pub(in crate::import) fn taken_from(&mut self, places: &[String], counts: bool) -> Option<(String, String)> {
         let named = |is_it: &dyn Fn(&str, &str) -> bool| {
             let found = places.iter().find_map(|place| self.named.iter().find(|(file, _)| is_it(file, place)));
@@ -165,14 +166,15 @@ impl<'a> Machines<'a> {
         Some((file, text))
     }
 
-    /// Path and text of the file that lies at a path as seen from another one.
+    /// Returns the path and text of the project file at `path`, relative to the file of `by`.
     pub(in crate::import) fn lying_at(&self, path: &str, by: &Origin) -> Option<(String, String)> {
         let file = project::normal(&project::beside_of(&by.file, path));
         let text = (self.beside)(&file)?;
         Some((file, text))
     }
 
-    /// What stands in a file: what was put there, or else what the operator has of that name, or else what is shipped.
+    /// Returns the contents of a file: as written earlier, or else the user's file of that name, or else the
+    /// distribution's default.
     pub(in crate::import) fn read(&mut self, host: &str, path: &str, by: &Origin) -> Option<Text> {
         let stored = self.find(host, path).cloned();
         let is_beside = !path.starts_with(['/', '$', '~']) && self.lying_at(path, by).is_some();
@@ -201,10 +203,10 @@ impl<'a> Machines<'a> {
         }
     }
 
-    /// Writes a file anew. One of which nothing is known stays as it is.
+    /// Overwrites a file. A configuration file stays unchanged if its new contents are entirely unknown.
     pub(in crate::import) fn write(&mut self, host: &str, path: &str, mut text: Text, by: &Origin) {
         if text.has_gap && is_configuration(path) {
-            self.not_followed(by, "what is written here", path);
+            self.not_followed(by, "the output that is written here", path);
             if text.lines.is_empty() {
                 return;
             }
@@ -216,7 +218,7 @@ impl<'a> Machines<'a> {
                 "this condition depends on the host; following the branch that changes the files".to_owned(),
             );
         }
-        // A service may run ZooKeeper with the file that Kafka ships, which nothing else names then.
+        // A systemd unit may be the only reference to the `zookeeper.properties` that Kafka ships.
         let services = text
             .lines
             .iter()
@@ -230,7 +232,7 @@ impl<'a> Machines<'a> {
         self.store(Stored { host: host.to_owned(), path: path.to_owned(), text, is_written: true });
     }
 
-    /// Changes a file where it lies. One that is not there is empty if the change `creates` it.
+    /// Edits a file in place. A missing file starts empty if `creates` is set.
     pub(in crate::import) fn change(
         &mut self,
         (host, path): (&str, &str),
@@ -239,7 +241,7 @@ impl<'a> Machines<'a> {
         change: impl FnOnce(&mut Self, Text) -> Option<Text>,
     ) {
         let Some(old) = self.read(host, path, by).or_else(|| creates.then(Text::default)) else {
-            return self.not_followed(by, "a change of a file that is not here", path);
+            return self.not_followed(by, "an edit of a file that was not found", path);
         };
         let own = self.find(host, path).map_or(path, |file| &file.path).to_owned();
         if let Some(new) = change(self, old) {
@@ -247,15 +249,16 @@ impl<'a> Machines<'a> {
         }
     }
 
-    /// Says that a change found nothing to change.
+    /// Reports that an edit matched no line.
     pub(in crate::import) fn in_vain(&mut self, origin: &Origin, path: &str, text: &Text) {
         if is_configuration(path) {
-            let known = if text.is_shipped { " that is known of the shipped file" } else { "" };
-            self.remark(origin, format!("this changes nothing: it fits no line of `{}`{known}", name(path)));
+            let known =
+                if text.is_shipped { " (only the default file's settings are known, not its comments)" } else { "" };
+            self.remark(origin, format!("this changes nothing: it matches no line of `{}`{known}", name(path)));
         }
     }
 
-    /// Takes a file away. What is shipped does not come back.
+    /// Deletes a file. The distribution's default does not reappear.
     pub(in crate::import) fn remove(&mut self, host: &str, path: &str) {
         if self.files.iter().any(|file| file.host == host && file.path == path) || shipped::file(path, None).is_some() {
             self.store(Stored {
@@ -267,14 +270,14 @@ impl<'a> Machines<'a> {
         }
     }
 
-    /// The files below a folder, with their paths from there on.
+    /// Returns the written files under a directory, with their relative paths.
     pub(super) fn below(&self, host: &str, folder: &str) -> Vec<(String, Text)> {
         let own = self.files.iter().filter(|file| file.host == host && file.is_written);
         own.filter_map(|file| Some((file.path.strip_prefix(folder)?.strip_prefix('/')?.to_owned(), file.text.clone())))
             .collect()
     }
 
-    /// A server starts with that text.
+    /// Records that a server starts with this configuration.
     pub(super) fn start(&mut self, host: &str, path: &str, text: Text) {
         if self.started.len() < MAX_FILES {
             self.started.push(Stored { host: host.to_owned(), path: path.to_owned(), text, is_written: true });
@@ -283,17 +286,18 @@ impl<'a> Machines<'a> {
         }
     }
 
-    /// Whether a file of a server was written.
+    /// Returns whether a server's configuration file was written.
     pub(in crate::import) fn is_changed(&self) -> bool {
         self.files.iter().any(|file| file.is_written && is_configuration(&file.path))
     }
 
-    /// The files with which servers of a kind run. On each machine: those that were started, or else those that were written.
+    /// Returns the configuration files of the servers of a kind: per host, those that were started, or else those that
+    /// were written.
     pub(in crate::import) fn running(&self, kind: Kind) -> Vec<Stored> {
         let is_its = |file: &&Stored| kind_of_options("", &file.text.plain()) == Some(kind);
         let mut started: Vec<Stored> = self.started.iter().filter(is_its).cloned().collect();
         for file in &mut started {
-            // What is changed after the start is meant for the next one, unless several servers were started with that path.
+            // A later edit applies at the next restart, unless several servers were started with this path.
             let is_only =
                 self.started.iter().filter(|it| (&it.host, &it.path) == (&file.host, &file.path)).count() == 1;
             if let Some(later) = self.find(&file.host, &file.path).filter(|it| is_only && it.is_written && is_its(it)) {
@@ -308,7 +312,7 @@ impl<'a> Machines<'a> {
             file.is_written && is_called_so && !paths::is_spare(&file.path) && !is_idle
         };
         let written: Vec<Stored> = self.files.iter().filter(is_read).filter(is_its).cloned().collect();
-        // Of several files for one node the last one counts.
+        // If a node has several files, the last one wins.
         let mut nodes: BTreeMap<(String, String), usize> = BTreeMap::new();
         let mut running: Vec<Stored> = Vec::new();
         for file in started.into_iter().chain(written) {
@@ -319,10 +323,11 @@ impl<'a> Machines<'a> {
     }
 }
 
-/// Stands before options of the command line, which are no part of the file. Java skips it as it does any blank.
+/// Marks a line that comes from `--override` rather than from the file. Java's properties parser skips it as
+/// whitespace.
 pub(super) const OVERRIDE: char = '\u{c}';
 
-/// What tells a server from the others on its machine.
+/// Returns the value that distinguishes a server from the others on its host.
 fn node(text: &Text) -> String {
     let (properties, _) = crate::import::properties::read("", &text.plain());
     let value = |key: &str| properties.iter().rfind(|it| it.key == key).map(|it| it.value.trim().to_owned());

@@ -1,6 +1,6 @@
-//! What scripts and tasks make of the files of servers before these start.
+//! Derives server configuration files from setup scripts and Ansible tasks.
 //!
-//! Nothing is carried out. Commands are followed on texts in memory, and what cannot be followed is said.
+//! Nothing is executed. Commands are applied to files in memory, and those that cannot be evaluated are reported.
 
 mod machines;
 pub(super) mod modules;
@@ -24,34 +24,35 @@ use super::source::{Source, is_open};
 use super::{Beside, Findings, Kind, Place, kind_of_options, written};
 use crate::experiments::containers_started;
 
-/// Options by which a script that also stops something is known to set up a node, and to be no experiment.
+/// Properties that mark a script as a node's setup rather than an experiment, even if it also stops a process.
 const OF_A_NODE: &[&str] =
     &["broker.id", "node.id", "zookeeper.connect", "listeners=", "host.name=", "dataDir", ":2888"];
 
-/// Whether a file is a script of a shell.
+/// Returns whether a file is a shell script.
 pub(super) fn is_script((file, text): &File<'_>) -> bool {
     written::is_script(text.trim_start_matches('\u{feff}')) || [".sh", ".bash"].iter().any(|end| file.ends_with(end))
 }
 
-/// Whose files a script writes, as far as it tells by itself.
+/// Returns the kind of server that a script configures, judging by the script alone.
 pub(super) fn kind(file: &str, text: &str) -> Option<Kind> {
     let mut machines = Machines::new(&[], &|_| None);
     shell::follow(&mut machines, "", Some(text).filter(|_| is_script(&(file, text)))?, &Origin::new(file, 1));
-    // Who fetches Kafka and starts it as it comes sets it up too. Who only starts it may have stopped it before.
+    // Downloading Kafka and starting it with defaults is also a setup. Starting it after a fault is not.
     let is_installed = machines.kafka.is_some() && containers_started(text).1 == 0;
     let kinds = [Kind::Broker, Kind::Ensemble].into_iter().filter(|_| machines.is_changed() || is_installed);
     let known = kinds.into_iter().find(|kind| !machines.running(*kind).is_empty());
-    // It may work on files that lie beside it.
+    // The script may edit neighbouring files, which are not available here.
     known.or(machines.has_unknown_edit.then_some(Kind::Broker))
 }
 
-/// Whether a script names an option that says who a node is.
+/// Returns whether a script mentions a property that identifies a node.
 pub(super) fn names_a_node(text: &str) -> bool {
     let text = text.replace('\\', "");
     OF_A_NODE.iter().any(|key| text.contains(key))
 }
 
-/// The brokers and the ensemble that scripts leave behind, with those of the other files; nothing if no script writes their files.
+/// Returns the brokers and ZooKeeper servers that the scripts configure, plus those of the other files. Returns `None`
+/// if no script configures any.
 pub(super) fn read(
     files: &Files<'_>,
     beside: Beside<'_>,
@@ -62,7 +63,7 @@ pub(super) fn read(
     let mut found = Findings::default();
     let (mut brokers, mut ensemble, mut taken) = (Vec::new(), Vec::new(), Vec::new());
     let (mut kafka, mut zookeeper) = (None, None);
-    // Each script may be that of another machine.
+    // Each script may be meant for a different host.
     for (file, text) in &scripts {
         let mut machines = Machines::new(&others, beside);
         machines.kafka.clone_from(&kafka);
@@ -94,7 +95,7 @@ pub(super) fn read(
     Some((brokers, ensemble))
 }
 
-/// Says what was not followed, and which files were read that nobody named.
+/// Reports the commands that were skipped, and the files that were read although the user did not give them.
 pub(super) fn tell<'a>(machines: &Machines<'_>, named: impl Iterator<Item = &'a str>, findings: &mut Findings) {
     findings.assumptions.extend(machines.remarks.iter().cloned());
     let named: Vec<String> = named.map(super::project::normal).collect();
@@ -105,7 +106,7 @@ pub(super) fn tell<'a>(machines: &Machines<'_>, named: impl Iterator<Item = &'a 
     }
 }
 
-/// The options in a text, each with the file and the line that put it there.
+/// Parses the properties in a text, each with the file and line that wrote it.
 pub(super) fn source(text: &Text, findings: &mut Findings) -> Source {
     let last = text.lines.last().map(|line| line.origin.clone()).unwrap_or_default();
     let first = text.lines.first().map_or(&last, |line| &line.origin);
@@ -117,7 +118,7 @@ pub(super) fn source(text: &Text, findings: &mut Findings) -> Source {
         property.line = origin.line;
         source.elsewhere.insert(property.key.clone(), origin.file.to_string());
     }
-    // One round of a loop over servers that nobody knows says nothing of how many there are.
+    // One iteration of a loop over unknown servers does not reveal their number.
     let is_server = |it: &Property| it.key.starts_with("server.");
     if matches!(source.properties.iter().filter(|it| is_server(it)).collect::<Vec<_>>()[..], [only] if is_open(&only.value))
     {
@@ -132,6 +133,6 @@ pub(super) fn source(text: &Text, findings: &mut Findings) -> Source {
     }
     let end = text.lines.iter().filter(|line| line.origin.file == first.file).map(|line| line.origin.line).max();
     let is_standalone = !text.lines.iter().any(|line| line.text.trim_start().starts_with("server."));
-    // Something that was not followed may add to it.
+    // A command that was skipped may add more properties.
     Source { end: end.unwrap_or(1), is_standalone, known: Known::Partly, ..source }
 }

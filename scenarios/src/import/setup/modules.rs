@@ -1,19 +1,19 @@
-//! The modules of Ansible that change a file where it lies.
+//! The Ansible modules that edit a file in place.
 
 use std::collections::BTreeMap;
 
 use super::pattern::{Dialect, Pattern, Skipped};
 use super::{Machines, Origin, Text};
 
-/// Those that are followed.
+/// The supported modules.
 pub(in crate::import) const EDITORS: &[&str] = &["lineinfile", "replace", "blockinfile", "ini_file"];
 
-/// What a task gives its module, with variables filled in.
+/// The arguments of a task, with variables expanded.
 #[derive(Debug, Default)]
 pub(in crate::import) struct Arguments(pub(in crate::import) BTreeMap<String, String>);
 
 impl Arguments {
-    /// An argument, by any of its names.
+    /// Returns an argument, given its name and aliases.
     pub(in crate::import) fn get(&self, names: &[&str]) -> Option<&str> {
         names.iter().find_map(|name| self.0.get(*name)).map(String::as_str)
     }
@@ -22,7 +22,7 @@ impl Arguments {
         self.get(&[name]).is_some_and(|value| ["yes", "true", "on", "1"].contains(&value.to_lowercase().as_str()))
     }
 
-    /// The file that is changed.
+    /// Returns the path of the file to edit.
     pub(in crate::import) fn path(&self) -> &str {
         self.get(&["path", "dest", "destfile", "name"]).unwrap_or_default()
     }
@@ -43,7 +43,7 @@ impl Arguments {
         Ok(self.pick(&python_pattern(pattern)?.matching_lines(text)?))
     }
 
-    /// The text with more lines, where the arguments want them.
+    /// Inserts lines at the position that `insertafter` or `insertbefore` selects.
     fn with(&self, old: &Text, more: &str, origin: &Origin) -> Result<Text, Skipped> {
         let after = self.last(&["insertafter"], old)?.map(|at| at + 1);
         let before =
@@ -54,7 +54,7 @@ impl Arguments {
     }
 }
 
-/// Follows one of [`EDITORS`] on a machine.
+/// Applies one of [`EDITORS`] on a host.
 pub(in crate::import) fn edit(
     machines: &mut Machines<'_>,
     host: &str,
@@ -135,7 +135,7 @@ fn block(arguments: &Arguments, old: &Text, origin: &Origin) -> Edited {
         .filter(|_| !block.starts_with("${"))
         .ok_or(Skipped::Unsupported)?;
     let at = |mark: &str| old.lines.iter().rposition(|line| line.text == mark && !mark.is_empty());
-    // A block with the same marker takes the place of the one before.
+    // A block with the same marker replaces the earlier one.
     let Some((first, last)) = at(&begin).zip(at(&end)).filter(|(first, last)| first < last) else {
         return Ok((arguments.with(old, &whole, origin)?, true));
     };
@@ -154,7 +154,7 @@ fn option(arguments: &Arguments, old: &Text, origin: &Origin) -> Edited {
     Ok((new, true))
 }
 
-/// A replacement with `\1` for Python's `\g<1>`.
+/// Rewrites Python's `\g<1>` as `\1` in a replacement.
 pub(in crate::import) fn groups(with: &str) -> String {
     (0..=9).fold(with.to_owned(), |with, group| with.replace(&format!("\\g<{group}>"), &format!("\\{group}")))
 }

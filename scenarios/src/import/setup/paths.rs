@@ -1,20 +1,20 @@
-//! What paths on a machine tell. One file goes by several: links lead to it, and variables that nobody knows stand in them.
+//! Heuristics for paths on a host. A file may have several paths, because of symbolic links and unknown variables.
 
-/// Words in the name of a file that no server reads.
+/// Words in file names that mark a backup or a template.
 const SPARE: &[&str] =
     &["bak", "backup", "orig", "original", "old", "tmp", "template", "tpl", "j2", "sample", "example", "default"];
 
-/// A path's last part.
+/// Returns the base name of a path.
 pub(in crate::import) fn name(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 
-/// Whether a file lies where Kafka ships those of KRaft mode.
+/// Returns whether a file is in the directory in which Kafka ships its KRaft configuration.
 pub(super) fn is_of_kraft(path: &str) -> bool {
     path.rsplit('/').nth(1) == Some("kraft")
 }
 
-/// Whether a file is called like one of a broker or a ZooKeeper server.
+/// Returns whether a file is named like the configuration of a broker or ZooKeeper server.
 pub(in crate::import) fn is_configuration(path: &str) -> bool {
     let name = name(path);
     let has = |words: &[&str]| words.iter().any(|word| name.contains(word));
@@ -23,12 +23,12 @@ pub(in crate::import) fn is_configuration(path: &str) -> bool {
         && !has(&["log4j", "client", "rest", "connect", "ksql", "exporter", "producer", "consumer", "meta."])
 }
 
-/// Whether a file is kept in case of need, or for others to be made of it.
+/// Returns whether a file is a backup or a template.
 pub(super) fn is_spare(path: &str) -> bool {
     name(path).split(|c: char| !c.is_ascii_alphanumeric()).any(|word| SPARE.contains(&word))
 }
 
-/// A path as seen from a folder, without `.` and `..`.
+/// Resolves a path against a directory, and removes `.` and `..`.
 pub(super) fn within(folder: &str, path: &str) -> String {
     let whole = if path.starts_with(['/', '~', '$']) || folder.is_empty() {
         path.to_owned()
@@ -44,7 +44,7 @@ pub(super) fn within(folder: &str, path: &str) -> String {
     format!("{}{}", if whole.starts_with('/') { "/" } else { "" }, parts.join("/"))
 }
 
-/// In how many parts at their ends two paths agree, if they may be those of one file.
+/// Returns the number of trailing components that two paths share, if they may refer to the same file.
 pub(super) fn likeness(a: &str, b: &str) -> Option<usize> {
     let pairs = || a.rsplit('/').zip(b.rsplit('/'));
     let is_as_deep = a.split('/').count() == b.split('/').count();
@@ -59,7 +59,7 @@ pub(super) fn likeness(a: &str, b: &str) -> Option<usize> {
 }
 
 #[test]
-fn one_file_goes_by_several_paths() {
+fn one_file_may_have_several_paths() {
     assert_eq!(within("/opt/kafka/bin", "../config/./a"), "/opt/kafka/config/a");
     for (a, b, expected) in [
         ("/opt/kafka/config/a", "/opt/kafka_2.13-3.6.1/config/a", Some(2)),

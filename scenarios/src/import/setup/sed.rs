@@ -1,16 +1,16 @@
-//! What `sed` makes of a text: `s`, `a`, `i`, `c` and `d`, on lines that a pattern or a number picks.
+//! The `sed` commands `s`, `a`, `i`, `c` and `d`, with line number and pattern addresses.
 
 use super::pattern::{Dialect, Pattern, Skipped};
 use super::text::{Origin, Text};
 
-/// Most commands of one call.
+/// Maximum number of commands in one invocation.
 const MAX_COMMANDS: usize = 200;
 
-/// A call of `sed`.
+/// An invocation of `sed`.
 pub(super) struct Sed<'a> {
     scripts: Vec<&'a str>,
     dialect: Dialect,
-    /// Whether it has an option that changes what is printed, or commands in a file.
+    /// Whether an unsupported option is given, such as `-n` or `-f`.
     is_strange: bool,
     pub(super) in_place: bool,
     pub(super) files: Vec<&'a str>,
@@ -30,7 +30,7 @@ enum Action {
     },
     After(String),
     Before(String),
-    /// Another text in place of the line; none for `d`.
+    /// Replaces the line. The text is empty for `d`.
     Change(String),
 }
 
@@ -53,7 +53,7 @@ impl<'a> Sed<'a> {
         let mut words = arguments.iter().map(String::as_str);
         while let Some(word) = words.next() {
             match word {
-                // The ending of a backup, as macOS wants it.
+                // On macOS, the backup suffix is a separate argument.
                 "" | "--" | "--follow-symlinks" => {}
                 ".bak" | ".orig" if sed.in_place => {}
                 "--expression" => sed.scripts.extend(words.next()),
@@ -61,7 +61,7 @@ impl<'a> Sed<'a> {
                 _ if word.starts_with("--in-place") => sed.in_place = true,
                 _ if word.starts_with("--expression=") => sed.scripts.extend(word.split_once('=').map(|(_, it)| it)),
                 _ if word.starts_with('-') => {
-                    // What follows `i` is the ending of a backup.
+                    // The text after `i` is the backup suffix.
                     let (flags, ending) = word[1..].split_once('i').unzip();
                     let flags = flags.unwrap_or(&word[1..]);
                     sed.in_place |= ending.is_some();
@@ -82,12 +82,12 @@ impl<'a> Sed<'a> {
         sed
     }
 
-    /// Whether it is about a file of a server, by what it writes there.
+    /// Returns whether the script mentions a property that identifies a node.
     pub(super) fn sets_option_of_server(&self) -> bool {
         self.scripts.iter().any(|script| super::names_a_node(script))
     }
 
-    /// The new text, and whether a command that sets an option found no line.
+    /// Returns the edited text, and whether a command that sets a property matched no line.
     pub(super) fn apply(&self, text: &Text, origin: &Origin) -> Result<(Text, bool), Skipped> {
         let script = Some(self.scripts.join("\n")).filter(|_| !self.is_strange).ok_or(Skipped::Unsupported)?;
         let (mut rest, mut text, mut is_in_vain) = (script.as_str(), text.clone(), false);
@@ -124,7 +124,7 @@ impl Command {
                 let (flags, after) = rest.split_at(rest.find([';', '\n']).unwrap_or(rest.len()));
                 *rest = after;
                 flags.trim().chars().all(|c| "g1Ii".contains(c)).then_some(())?;
-                // An empty pattern is that of the address.
+                // An empty pattern reuses that of the address.
                 let pattern = Pattern::new(&if own.is_empty() { pattern.flatten()? } else { own }, dialect)?;
                 Action::Replace { pattern, with: replacement(&with), all: flags.contains('g') }
             }
@@ -139,7 +139,7 @@ impl Command {
         text.contains('=')
     }
 
-    /// The new text, and whether any line was meant.
+    /// Returns the edited text, and whether the command applied to any line.
     fn apply(&self, text: &Text, origin: &Origin) -> Result<(Text, bool), Skipped> {
         let is_counted = |address: &Option<Address>| matches!(address, Some(Address::Number(2..)));
         if text.is_shipped && (is_counted(&self.from) || is_counted(&self.to)) {
@@ -164,7 +164,8 @@ impl Command {
         Ok((new, found))
     }
 
-    /// Releases differ in the numbers of their lines. An option counts wherever it is added, and a pattern may fit one line only.
+    /// Applies a command with a line number to a default file, whose line numbers vary between versions. Added text is
+    /// appended, and a substitution must match exactly one line.
     fn apply_anywhere(&self, text: &Text, origin: &Origin) -> Result<(Text, bool), Skipped> {
         match &self.action {
             Action::Replace { pattern, .. } => {
@@ -198,7 +199,7 @@ fn take(rest: &mut &str, sign: char) -> bool {
     rest.strip_prefix(sign).map(|after| *rest = after.trim_start_matches(' ')).is_some()
 }
 
-/// The address that stands next, if any, with its pattern as written; `None` if it cannot be read.
+/// Parses an optional address, and also returns its pattern as written. Returns `None` if it is malformed.
 fn address(rest: &mut &str, dialect: Dialect) -> Option<Option<(Address, Option<String>)>> {
     let (digits, after) = rest.split_at(rest.find(|c: char| !c.is_ascii_digit()).unwrap_or(rest.len()));
     if !digits.is_empty() {
@@ -217,7 +218,7 @@ fn address(rest: &mut &str, dialect: Dialect) -> Option<Option<(Address, Option<
     Some(Some((Address::Matching(Pattern::new(&written, dialect)?), Some(written))))
 }
 
-/// The text before the next mark that no `\` takes its meaning from.
+/// Consumes the text up to the next unescaped `mark`.
 fn up_to(rest: &mut &str, mark: char) -> Option<String> {
     let (mut text, mut chars) = (String::new(), rest.chars());
     loop {
@@ -234,7 +235,7 @@ fn up_to(rest: &mut &str, mark: char) -> Option<String> {
     Some(text)
 }
 
-/// The text of `a`, `i` and `c`: up to the end of a line that does not go on.
+/// Consumes the text of `a`, `i` or `c`, up to the first unescaped newline.
 fn added(rest: &mut &str) -> String {
     let start = rest.trim_start_matches(' ');
     let start = start.strip_prefix("\\\n").or(start.strip_prefix('\\')).unwrap_or(start);
@@ -246,7 +247,7 @@ fn added(rest: &mut &str) -> String {
     text
 }
 
-/// A replacement in which `\0` stands for `&`.
+/// Rewrites `&` as `\0` in a replacement.
 fn replacement(with: &str) -> String {
     let (mut text, mut chars) = (String::new(), with.chars());
     while let Some(c) = chars.next() {
@@ -260,7 +261,7 @@ fn replacement(with: &str) -> String {
 }
 
 #[test]
-fn commands_change_the_lines_that_they_pick() {
+fn commands_edit_the_addressed_lines() {
     let origin = Origin::new("f", 1);
     let text = Text::standing("a=1\n#b=2\nc=/x", &origin);
     for (arguments, expected) in [

@@ -1,4 +1,4 @@
-//! The files that Kafka and ZooKeeper ship, as far as they set options or offer them behind a `#`.
+//! The default configuration files of Kafka and ZooKeeper, reduced to their active and commented-out properties.
 
 use super::paths::{is_of_kraft, name};
 use crate::import::release::Named;
@@ -9,7 +9,7 @@ broker.id=0
 #advertised.listeners=PLAINTEXT://your.host.name:9092
 #listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL
 ";
-/// What releases before 0.10 offer besides.
+/// Additional commented-out properties in versions before 0.10.
 const OF_OLD: &str = "\
 #port=9092
 #host.name=localhost
@@ -52,11 +52,11 @@ clientPort=2181
 #autopurge.purgeInterval=1
 ";
 
-/// The file that lies at such a path after installing, if any does.
+/// Returns the default file at `path` in a fresh installation, if there is one.
 pub(super) fn file(path: &str, release: Option<&Named>) -> Option<String> {
     let with_zookeeper = release.map(|named| named.release.with_zookeeper());
     let is_before = |first: &str| with_zookeeper.flatten().is_some_and(|release| !release.has(first));
-    // From 4.0 on the files of KRaft mode lie in `config` itself.
+    // From 4.0 on, the KRaft files are directly in `config`.
     let is_later = matches!(with_zookeeper, Some(None));
     let node = |roles: &str, id: u8, listeners: &str, more: &str| {
         let quorum = if is_later { "bootstrap.servers=localhost:9093" } else { "voters=1@localhost:9093" };
@@ -73,7 +73,7 @@ pub(super) fn file(path: &str, release: Option<&Named>) -> Option<String> {
         "broker.properties" => node("broker", 2, "PLAINTEXT://localhost:9092", OF_KRAFT_BROKER),
         "controller.properties" => node("controller", 1, "CONTROLLER://:9093", ""),
         "server.properties" => {
-            // The oldest release that is known stands in for all before it.
+            // The oldest supported version represents all earlier ones.
             let old = if is_before("0.11.0.1") { OF_OLD } else { "" };
             let timeout = if is_before("2.5.0") { 6000 } else { 18000 };
             format!(

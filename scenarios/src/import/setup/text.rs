@@ -1,13 +1,13 @@
-//! The text of a file that is being set up: each line knows who wrote it.
+//! The contents of a file during setup, with the origin of each line.
 
 use std::convert::Infallible;
 use std::rc::Rc;
 
-/// Most lines of a text, and most bytes of a line. A loop may double either in each round.
+/// Maximum number of lines in a text, and of bytes in a line. A loop may double either in each iteration.
 const MAX_LINES: usize = 2_000;
 const MAX_LENGTH: usize = 20_000;
 
-/// A line of one of the operator's files.
+/// A location in one of the user's files.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(in crate::import) struct Origin {
     pub(in crate::import) file: Rc<str>,
@@ -19,7 +19,7 @@ impl Origin {
         Self { file: file.into(), line }
     }
 
-    /// Another line of the same file.
+    /// Returns another line of the same file.
     pub(in crate::import) fn at(&self, line: usize) -> Self {
         Self { file: Rc::clone(&self.file), line }
     }
@@ -31,13 +31,13 @@ pub(in crate::import) struct Line {
     pub(in crate::import) origin: Origin,
 }
 
-/// What stands in a file, or what a command prints.
+/// The contents of a file, or the output of a command.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(in crate::import) struct Text {
     pub(in crate::import) lines: Vec<Line>,
-    /// Whether it began as a file that Kafka or ZooKeeper ships. Of those the options are known here, and not the comments.
+    /// Whether the text started as a default file of Kafka or ZooKeeper, of which only the properties are modelled.
     pub(in crate::import) is_shipped: bool,
-    /// Whether a part of it comes from something that was not followed.
+    /// Whether part of the text is unknown.
     pub(in crate::import) has_gap: bool,
 }
 
@@ -47,22 +47,22 @@ impl Text {
         format!("only the first {MAX_LINES} lines of a file are read, and no line of more than {MAX_LENGTH} bytes")
     }
 
-    /// What nobody knows.
+    /// Returns a text that is entirely unknown.
     pub(in crate::import) fn unknown() -> Self {
         Self { has_gap: true, ..Self::default() }
     }
 
-    /// A text that one command writes.
+    /// Returns a text all of whose lines come from the command at `origin`.
     pub(in crate::import) fn written(text: &str, origin: &Origin) -> Self {
         Self::numbered(text, |_| origin.clone())
     }
 
-    /// A text that stands in a file, from `first` on.
+    /// Returns a text that appears in a file, starting at the line `first`.
     pub(in crate::import) fn standing(text: &str, first: &Origin) -> Self {
         Self::numbered(text, |index| first.at(first.line + index))
     }
 
-    /// A text with the origin of each line, by its index.
+    /// Returns a text whose origins are given by line index.
     pub(in crate::import) fn numbered(text: &str, origin: impl Fn(usize) -> Origin) -> Self {
         let lines = text.trim_start_matches('\u{feff}').lines().enumerate().take(MAX_LINES + 1);
         let lines = lines.map(|(index, text)| Line { text: text.to_owned(), origin: origin(index) }).collect();
@@ -75,7 +75,7 @@ impl Text {
         self.insert(self.lines.len(), other);
     }
 
-    /// Puts another text before the line with that index.
+    /// Inserts another text before the line with index `at`.
     pub(in crate::import) fn insert(&mut self, at: usize, mut other: Self) {
         let given = other.lines.len();
         other.lines.retain(|line| line.text.len() <= MAX_LENGTH);
@@ -85,7 +85,8 @@ impl Text {
         self.lines.splice(at..at, other.lines);
     }
 
-    /// The same with other lines in place of some: those for which `change` has a text, which may be empty.
+    /// Returns a copy in which each line is replaced by the result of `change`, if any. An empty result deletes the
+    /// line.
     pub(in crate::import) fn changed(
         &self,
         origin: &Origin,
@@ -111,7 +112,7 @@ impl Text {
         Ok(new)
     }
 
-    /// Without origins, and without a break at the end.
+    /// Returns the lines as a string, without a final newline.
     pub(in crate::import) fn plain(&self) -> String {
         self.lines.iter().map(|line| line.text.as_str()).collect::<Vec<_>>().join("\n")
     }

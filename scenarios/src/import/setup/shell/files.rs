@@ -1,4 +1,4 @@
-//! Programs that read, change and copy files, and those that start servers with them.
+//! Programs that read, edit and copy files, and those that start servers.
 
 use super::Shell;
 use super::programs::behind_options;
@@ -8,12 +8,12 @@ use crate::import::setup::sed::Sed;
 use crate::import::setup::{Text, paths};
 use crate::shell::Status;
 
-/// Programs that may change a file which they are given, in ways that are not known here.
+/// Programs that may edit a file argument in ways that cannot be evaluated.
 const EDITORS: &[&str] = &[
     "vi", "vim", "nano", "ed", "ex", "gedit", "perl", "python", "python3", "crudini", "patch", "wget", "curl", "aws",
     "gsutil", "xargs", "find",
 ];
-/// How scripts begin that come with Kafka and ZooKeeper, or that only wait.
+/// Name prefixes of scripts that ship with Kafka and ZooKeeper or only wait.
 const SHIPPED: &[&str] = &["kafka-", "zookeeper-", "connect-", "zkCli", "zkEnv", "wait-for"];
 
 impl Shell<'_, '_> {
@@ -26,7 +26,7 @@ impl Shell<'_, '_> {
         if !appends {
             return self.machines.write(&self.host, &path, text, &self.origin);
         }
-        // Most files that scripts add to are none of a server, and none of the operator's.
+        // Most files that scripts append to are unrelated to the servers, so their old contents are not looked up.
         if paths::is_configuration(&path) || self.machines.has(&self.host, &path) {
             self.machines.change((&self.host, &path), &self.origin, true, |_, mut old| {
                 old.append(text);
@@ -37,7 +37,7 @@ impl Shell<'_, '_> {
         }
     }
 
-    /// The files one after the other, or what comes in where there are none.
+    /// Returns the concatenated files, or standard input if there are none.
     fn read_all(&mut self, files: &[&str], mut input: Option<Text>) -> Text {
         let mut all = Text::default();
         for file in if files.is_empty() { &["-"] } else { files } {
@@ -128,15 +128,13 @@ impl Shell<'_, '_> {
         }
         for path in sed.files.iter().map(|path| paths::within(&self.folder, path)) {
             if paths::name(&path).starts_with('$') && sed.sets_option_of_server() {
-                self.machines.remark(
-                    &origin,
-                    format!("nothing says which file `{path}` is: what `sed` changes there is not followed"),
-                );
+                self.machines
+                    .remark(&origin, format!("the file `{path}` is unknown, so this `sed` edit is not followed"));
             } else if paths::is_configuration(&path) || self.machines.has(&self.host, &path) {
                 self.machines.change((&self.host, &path), &origin, false, |machines, old| {
                     let new = sed.apply(&old, &origin).inspect_err(|why| why.report_limit(machines, &origin)).ok();
                     match new {
-                        None => machines.not_followed(&origin, "this command of `sed`", &path),
+                        None => machines.not_followed(&origin, "this `sed` command", &path),
                         Some((_, true)) => machines.in_vain(&origin, &path, &old),
                         Some(_) => {}
                     }
@@ -146,7 +144,7 @@ impl Shell<'_, '_> {
         }
     }
 
-    /// `tr A B` and `tr -d A` of single characters, and `cut -d: -f1`.
+    /// Evaluates `tr A B` and `tr -d A` with single characters, and `cut -d: -f1`.
     fn cut(&self, program: &str, arguments: &[String], text: &Text) -> Option<Text> {
         let (plain, all) = (Some(text.plain()).filter(|it| !text.has_gap && !it.contains('$'))?, arguments.concat());
         let new = if program == "tr" {
@@ -164,7 +162,7 @@ impl Shell<'_, '_> {
         Some(Text::written(&new, &self.origin))
     }
 
-    /// The machine and the path that `user@host:path` means, or a path by itself.
+    /// Resolves `user@host:path`, or a local path, into a host and a path.
     fn place(&self, word: &str) -> (String, String) {
         match word.split_once(':').filter(|(login, _)| !login.contains('/')) {
             Some((login, path)) => (login.rsplit('@').next().unwrap_or_default().to_owned(), paths::within("~", path)),
@@ -191,11 +189,12 @@ impl Shell<'_, '_> {
         }
     }
 
-    /// `kafka-server-start.sh FILE --override NAME=VALUE ...`
+    /// Records the server that `kafka-server-start.sh FILE --override NAME=VALUE ...` starts.
     fn start(&mut self, path: &str, arguments: &[String]) {
         let mut text = self.read(path);
         if text.has_gap {
-            let text = format!("`{}` is not here, and neither is the server that starts with it", paths::name(path));
+            let text =
+                format!("`{}` was not found, so the server that starts with it is not imported", paths::name(path));
             return self.machines.remark(&self.origin, text);
         }
         for pair in arguments.windows(2).filter(|pair| pair[0] == "--override") {

@@ -319,7 +319,7 @@ fn is_word(word: &[Part], text: &str) -> bool {
     matches!(word, [Part::Text(own, _)] if own == text)
 }
 
-/// The first word of a command as it is written; empty for anything else.
+/// Returns the leading literal text of a pipeline's first word, or an empty string.
 fn first_word(node: &Node) -> &str {
     let Node::Pipeline(commands) = node else { return "" };
     match commands.first().and_then(|command| command.words.first()?.first()) {
@@ -328,7 +328,7 @@ fn first_word(node: &Node) -> &str {
     }
 }
 
-/// Whether a condition holds if a file or a folder is there.
+/// Returns whether a condition tests that a file or directory exists.
 fn asks_for_file(node: &Node) -> bool {
     let Node::Pipeline(commands) = node else { return false };
     let second = commands.first().and_then(|command| command.words.get(1));
@@ -338,10 +338,10 @@ fn asks_for_file(node: &Node) -> bool {
 fn is_test(node: &Node) -> bool {
     let Node::Pipeline(commands) = node else { return false };
     let words = commands.iter().flat_map(|command| &command.words);
-    words.into_iter().any(|word| ["[", "[[", "]]", "test", "grep"].iter().any(|it| is_word(word, it)))
+    words.into_iter().any(|word| ["[", "[[", "test", "grep"].iter().any(|it| is_word(word, it)))
 }
 
-/// Whether a command is only where output goes.
+/// Returns whether a command only redirects output: `> FILE` or `tee FILE`.
 fn takes_output(node: &Node) -> bool {
     let Node::Pipeline(commands) = node else { return false };
     let words = commands.first().map(|command| &command.words[..]).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! One command: where its input and output go, and what the shell itself and small programs make of it.
+//! Simple commands in a setup script: redirections, wrappers, built-ins and small utilities.
 
 use super::{Shell, is_word, words};
 use crate::import::setup::{Text, paths};
@@ -8,7 +8,7 @@ use crate::shell::{
     Interpreter, Jump, Status, arithmetic, builtin, capped, command, condition, expand, is_known, run, variables,
 };
 
-/// Programs that run the command behind them, each with those of its options that have a value.
+/// Wrappers that run another command, each with its options that take a value.
 const BEFORE: &[(&str, &[&str])] = &[
     ("sudo", &["-u", "-g"]),
     ("nohup", &[]),
@@ -19,10 +19,10 @@ const BEFORE: &[(&str, &[&str])] = &[
     ("sshpass", &["-p", "-f"]),
     ("ssh", &["-i", "-p", "-o", "-l", "-F", "-J"]),
 ];
-/// Most such programs before one command.
+/// Maximum number of wrappers around one command.
 const MAX_BEFORE: usize = 8;
 
-/// What follows the options at the head of some words.
+/// Skips leading options and variable assignments.
 pub(super) fn behind_options<'a>(mut words: &'a [String], with_value: &[&str]) -> &'a [String] {
     while let [word, rest @ ..] = words
         && (word.starts_with('-') || word.split_once('=').is_some_and(|(name, _)| !name.contains([' ', '/'])))
@@ -32,7 +32,7 @@ pub(super) fn behind_options<'a>(mut words: &'a [String], with_value: &[&str]) -
     words
 }
 
-/// Whether a word is this sign of the shell, and no text in quotes.
+/// Returns whether a word is this operator, unquoted.
 fn is_sign(word: &[Part], sign: &str) -> bool {
     matches!(word, [Part::Text(text, false)] if text == sign)
 }
@@ -42,7 +42,9 @@ impl Shell<'_, '_> {
         let (mut words, mut target): (Vec<&[Part]>, _) = (Vec::new(), None);
         let mut rest = command.words.iter().peekable();
         while let Some(word) = rest.next() {
-            if words.iter().take(2).any(|word| is_sign(word, "[[")) && !words.iter().any(|word| is_sign(word, "]]")) {
+            if words.iter().take(2).any(|word| is_sign(word, "[["))
+                && !words.last().is_some_and(|word| is_sign(word, "]]"))
+            {
                 // `<` and `>` are comparisons here.
                 words.push(word);
             } else if is_sign(word, ">") {
@@ -90,7 +92,7 @@ impl Shell<'_, '_> {
         }
     }
 
-    /// A command, behind whatever runs it.
+    /// Runs a command after removing its wrappers.
     fn command(&mut self, mut words: &[String], input: Option<Text>, out: &mut Text) -> Status {
         for _ in 0..MAX_BEFORE {
             let Some((first, rest)) = words.split_first() else {
@@ -108,7 +110,7 @@ impl Shell<'_, '_> {
 
     fn program(&mut self, program: &str, arguments: &[String], input: Option<Text>, out: &mut Text) -> Status {
         if let Some((origin, body)) = self.functions.get(program).cloned() {
-            // `main "$@"`, where nobody knows the script's own.
+            // `main "$@"` passes on the script's own arguments, which are unknown.
             let known = Some(arguments.to_vec()).filter(|_| arguments != [words::open("@")]);
             return run::call(self, known, |shell| shell.deeper(&body, &origin, out));
         }
@@ -135,7 +137,7 @@ impl Shell<'_, '_> {
         Some(true)
     }
 
-    /// What changes the shell itself, or runs further commands.
+    /// Runs a command that changes the state of the shell or runs further commands.
     fn of_shell(
         &mut self,
         program: &str,
@@ -147,7 +149,7 @@ impl Shell<'_, '_> {
         let operands = behind_options(arguments, &[]);
         match name {
             "cd" | "pushd" => self.folder = paths::within(&self.folder, operands.first().map_or("~", String::as_str)),
-            // All is taken to go well.
+            // The script is assumed to succeed, so a failing `exit` does not end it.
             "exit" if arguments.first().is_some_and(|code| code != "0") => return Some(false),
             "read" | "mapfile" | "readarray" => return self.read_into(name, arguments, input),
             "eval" => return self.script(&arguments.join(" "), &self.origin.clone(), out),
@@ -168,7 +170,7 @@ impl Shell<'_, '_> {
         Some(true)
     }
 
-    /// `ssh HOST COMMAND`.
+    /// Runs `ssh HOST COMMAND`.
     fn elsewhere(&mut self, words: &[String], input: Option<Text>, out: &mut Text) -> Status {
         let (login, rest) = words.split_first()?;
         let command = behind_options(rest, &["-o", "-i", "-p"]).join(" ");
@@ -186,7 +188,7 @@ impl Shell<'_, '_> {
         status
     }
 
-    /// Commands in a shell of their own.
+    /// Runs a script whose `cd` and `exit` do not affect the caller.
     fn apart(&mut self, script: &Text, out: &mut Text) -> Status {
         let folder = self.folder.clone();
         let status = self.script(&script.plain(), &script.lines.first()?.origin, out);
@@ -194,13 +196,13 @@ impl Shell<'_, '_> {
         status
     }
 
-    /// A script that is called with arguments, or else read in.
+    /// Runs another script with `arguments`, or sources it if they are `None`.
     pub(super) fn other_script(&mut self, path: &str, arguments: Option<&[String]>, out: &mut Text) -> Status {
         let script = self.read(path);
         if script.has_gap {
             out.has_gap = true;
             if !path.contains("/etc/") && !paths::name(path).starts_with('.') {
-                let text = format!("`{}` is not here: what it sets or changes is not known", paths::name(path));
+                let text = format!("`{}` was not found, so its variables and edits are unknown", paths::name(path));
                 self.machines.remark(&self.origin, text);
             }
             return None;
@@ -213,7 +215,7 @@ impl Shell<'_, '_> {
         run::subshell(self, |shell| run::call(shell, Some(arguments.to_vec()), |shell| shell.apart(&script, out)))
     }
 
-    /// `read NAME...` and `read -a NAME`, of the first line that comes in.
+    /// Runs `read` or `mapfile` on standard input, or on the next line of the enclosing loop's input.
     fn read_into(&mut self, command: &str, arguments: &[String], input: Option<Text>) -> Status {
         let line = match (input, &mut self.lines) {
             (None, Some(lines)) if lines.is_empty() => {
@@ -232,7 +234,7 @@ fn unescaped(text: &str) -> String {
     text.replace("\\n", "\n").replace("\\t", "\t").replace("\\r", "")
 }
 
-/// What `printf` prints: the format again and again, while there are values.
+/// Returns the output of `printf`, which reuses the format until the values are consumed.
 fn formatted(format: &str, values: &[String]) -> String {
     let format = unescaped(format).replace("%d", "%s");
     let pieces: Vec<&str> = format.split("%s").collect();
