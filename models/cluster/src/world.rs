@@ -2,13 +2,14 @@
 
 use std::hash::Hash;
 
+use faultline_types::fingerprint::Fingerprint;
+
 use crate::kafka::{self, protocol::Frame};
 use crate::zk::{
     client::ZkClientTimer,
     protocol::ClientMessage,
     server::{ElectionPacket, QuorumPacket, ZkServerTimer},
 };
-use faultline_types::fingerprint::Fingerprint;
 pub use faultline_types::ports::{CONTROLLER_PORT, KAFKA_PORT, ZK_CLIENT_PORT, ZK_ELECTION_PORT, ZK_QUORUM_PORT};
 use faultline_types::process::{Context, Input, Payload};
 

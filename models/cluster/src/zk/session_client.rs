@@ -6,9 +6,6 @@
 
 use std::sync::Arc;
 
-use super::client::{ClientCnxnSocket, ZkClientEvent, ZkClientSpec, ZkRequestId, ZooKeeper};
-use super::protocol::{CreateMode, Data, Op, OpResult, Path, ZkError};
-use crate::world::{Ctx, In, Message, Timer};
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::{Address, Zxid};
 use faultline_types::observation::Observation;
@@ -16,6 +13,10 @@ use faultline_types::process::{Input, Loss, Process};
 use faultline_types::random::Random;
 use faultline_types::time::{Instant, Span};
 use faultline_types::zk::ephemerals::EPHEMERALS;
+
+use super::client::{ClientCnxnSocket, ZkClientEvent, ZkClientSpec, ZkRequestId, ZooKeeper};
+use super::protocol::{CreateMode, Data, Op, OpResult, Path, ZkError};
+use crate::world::{Ctx, In, Message, Timer};
 pub use faultline_types::zk::ephemerals::is_ephemeral;
 
 /// The configuration of a session client.

@@ -4,7 +4,7 @@ use faultline_scenario::yaml::node::Node;
 
 use super::Reading;
 use crate::chaos_mesh;
-use crate::step::{Hit, Remark, Verdict};
+use crate::step::{Hit, Verdict};
 
 impl Reading<'_> {
     /// Creates or deletes an object of Chaos Mesh, if that is what a function does.
@@ -15,10 +15,8 @@ impl Reading<'_> {
         }
         match (function, arguments.get("resource")) {
             ("create_custom_object", Some(resource)) => {
+                self.source.tracks_deletion = true;
                 chaos_mesh::object(&mut self.source, resource);
-                // Whether somebody deletes it is for the rollbacks to say.
-                let is_left = |remark: &Remark| remark.text.contains("until somebody deletes the object");
-                self.source.steps.retain(|step| !step.remarks.iter().any(is_left));
                 let called = resource.get("metadata").and_then(|metadata| metadata.text("name")).unwrap_or_default();
                 for hit in std::mem::take(&mut self.source.hits) {
                     let hit = Hit { at: now + hit.at, until: hit.until.map(|until| now + until), ..hit };

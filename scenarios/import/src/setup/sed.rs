@@ -1,16 +1,16 @@
-//! What `sed` makes of a text: `s`, `a`, `i`, `c` and `d`, on lines that a pattern or a number picks.
+//! The `sed` commands `s`, `a`, `i`, `c` and `d`, with line number and pattern addresses.
 
-use super::pattern::{Dialect, Pattern};
+use super::pattern::{Dialect, Pattern, Skipped};
 use super::text::{Origin, Text};
 
-/// Most commands of one call.
+/// Maximum number of commands in one invocation.
 const MAX_COMMANDS: usize = 200;
 
-/// A call of `sed`.
+/// An invocation of `sed`.
 pub(super) struct Sed<'a> {
     scripts: Vec<&'a str>,
     dialect: Dialect,
-    /// Whether it has an option that changes what is printed, or commands in a file.
+    /// Whether an unsupported option is given, such as `-n` or `-f`.
     is_strange: bool,
     pub(super) in_place: bool,
     pub(super) files: Vec<&'a str>,
@@ -30,7 +30,7 @@ enum Action {
     },
     After(String),
     Before(String),
-    /// Another text in place of the line; none for `d`.
+    /// Replaces the line. The text is empty for `d`.
     Change(String),
 }
 
@@ -53,7 +53,7 @@ impl<'a> Sed<'a> {
         let mut words = arguments.iter().map(String::as_str);
         while let Some(word) = words.next() {
             match word {
-                // The ending of a backup, as macOS wants it.
+                // On macOS, the backup suffix is a separate argument.
                 "" | "--" | "--follow-symlinks" => {}
                 ".bak" | ".orig" if sed.in_place => {}
                 "--expression" => sed.scripts.extend(words.next()),
@@ -61,7 +61,7 @@ impl<'a> Sed<'a> {
                 _ if word.starts_with("--in-place") => sed.in_place = true,
                 _ if word.starts_with("--expression=") => sed.scripts.extend(word.split_once('=').map(|(_, it)| it)),
                 _ if word.starts_with('-') => {
-                    // What follows `i` is the ending of a backup.
+                    // The text after `i` is the backup suffix.
                     let (flags, ending) = word[1..].split_once('i').unzip();
                     let flags = flags.unwrap_or(&word[1..]);
                     sed.in_place |= ending.is_some();
@@ -82,26 +82,26 @@ impl<'a> Sed<'a> {
         sed
     }
 
-    /// Whether it is about a file of a server, by what it writes there.
+    /// Returns whether the script mentions a property that identifies a node.
     pub(super) fn sets_option_of_server(&self) -> bool {
         self.scripts.iter().any(|script| super::names_a_node(script))
     }
 
-    /// The new text, and whether a command that sets an option found no line. `None` if the commands are not known here.
-    pub(super) fn apply(&self, text: &Text, origin: &Origin) -> Option<(Text, bool)> {
-        let script = Some(self.scripts.join("\n")).filter(|_| !self.is_strange)?;
+    /// Returns the edited text, and whether a command that sets a property matched no line.
+    pub(super) fn apply(&self, text: &Text, origin: &Origin) -> Result<(Text, bool), Skipped> {
+        let script = Some(self.scripts.join("\n")).filter(|_| !self.is_strange).ok_or(Skipped::Unsupported)?;
         let (mut rest, mut text, mut is_in_vain) = (script.as_str(), text.clone(), false);
         for _ in 0..MAX_COMMANDS {
             rest = rest.trim_start_matches([' ', '\t', '\n', ';']);
             if rest.is_empty() {
-                return Some((text, is_in_vain));
+                return Ok((text, is_in_vain));
             }
-            let command = Command::read(&mut rest, self.dialect)?;
+            let command = Command::read(&mut rest, self.dialect).ok_or(Skipped::Unsupported)?;
             let (new, found) = command.apply(&text, origin)?;
             is_in_vain |= !found && command.sets_option();
             text = new;
         }
-        None
+        Err(Skipped::Unsupported)
     }
 }
 
@@ -124,7 +124,7 @@ impl Command {
                 let (flags, after) = rest.split_at(rest.find([';', '\n']).unwrap_or(rest.len()));
                 *rest = after;
                 flags.trim().chars().all(|c| "g1Ii".contains(c)).then_some(())?;
-                // An empty pattern is that of the address.
+                // An empty pattern reuses that of the address.
                 let pattern = Pattern::new(&if own.is_empty() { pattern.flatten()? } else { own }, dialect)?;
                 Action::Replace { pattern, with: replacement(&with), all: flags.contains('g') }
             }
@@ -139,52 +139,58 @@ impl Command {
         text.contains('=')
     }
 
-    /// The new text, and whether any line was meant.
-    fn apply(&self, text: &Text, origin: &Origin) -> Option<(Text, bool)> {
+    /// Returns the edited text, and whether the command applied to any line.
+    fn apply(&self, text: &Text, origin: &Origin) -> Result<(Text, bool), Skipped> {
         let is_counted = |address: &Option<Address>| matches!(address, Some(Address::Number(2..)));
         if text.is_shipped && (is_counted(&self.from) || is_counted(&self.to)) {
             return self.apply_anywhere(text, origin);
         }
         let (mut is_within, mut found) = (matches!(self.from, Some(Address::Number(0))), false);
-        let new = text.changed(origin, |index, line| {
+        let new = text.try_changed(origin, |index, line| {
             let picks = |address: &Address| match address {
-                Address::Number(number) => *number == index + 1,
-                Address::Last => index + 1 == text.lines.len(),
+                Address::Number(number) => Ok(*number == index + 1),
+                Address::Last => Ok(index + 1 == text.lines.len()),
                 Address::Matching(pattern) => pattern.is_in(line),
             };
-            let is_meant = is_within || self.from.as_ref().is_none_or(picks);
-            is_within = is_meant && self.to.as_ref().is_some_and(|to| !(is_within && picks(to)));
-            let new = (is_meant != self.is_negated).then(|| self.action.on(line)).flatten();
+            let is_selected = is_within || self.from.as_ref().map_or(Ok(true), picks)?;
+            is_within = match &self.to {
+                Some(to) if is_selected => !(is_within && picks(to)?),
+                _ => false,
+            };
+            let new = if is_selected == self.is_negated { None } else { self.action.on(line)? };
             found |= new.is_some();
-            new
-        });
-        Some((new, found))
+            Ok(new)
+        })?;
+        Ok((new, found))
     }
 
-    /// Releases differ in the numbers of their lines. An option counts wherever it is added, and a pattern may fit one line only.
-    fn apply_anywhere(&self, text: &Text, origin: &Origin) -> Option<(Text, bool)> {
+    /// Applies a command with a line number to a default file, whose line numbers vary between versions. Added text is
+    /// appended, and a substitution must match exactly one line.
+    fn apply_anywhere(&self, text: &Text, origin: &Origin) -> Result<(Text, bool), Skipped> {
         match &self.action {
             Action::Replace { pattern, .. } => {
-                let fitting = text.lines.iter().filter(|line| pattern.is_in(&line.text)).count();
-                (fitting == 1).then(|| (text.changed(origin, |_, line| self.action.on(line)), true))
+                if pattern.matching_lines(text)?.into_iter().filter(|matches| *matches).count() != 1 {
+                    return Err(Skipped::Unsupported);
+                }
+                Ok((text.try_changed(origin, |_, line| self.action.on(line))?, true))
             }
             Action::After(added) | Action::Before(added) | Action::Change(added) => {
                 let mut new = text.clone();
                 new.append(Text::written(added, origin));
-                (!added.is_empty()).then_some((new, true))
+                (!added.is_empty()).then_some((new, true)).ok_or(Skipped::Unsupported)
             }
         }
     }
 }
 
 impl Action {
-    fn on(&self, line: &str) -> Option<String> {
-        match self {
-            Self::Replace { pattern, with, all } => pattern.replace(line, with, *all),
+    fn on(&self, line: &str) -> Result<Option<String>, Skipped> {
+        Ok(match self {
+            Self::Replace { pattern, with, all } => pattern.replace(line, with, *all)?,
             Self::After(text) => Some(format!("{line}\n{text}")),
             Self::Before(text) => Some(format!("{text}\n{line}")),
             Self::Change(text) => Some(text.clone()),
-        }
+        })
     }
 }
 
@@ -193,7 +199,7 @@ fn take(rest: &mut &str, sign: char) -> bool {
     rest.strip_prefix(sign).map(|after| *rest = after.trim_start_matches(' ')).is_some()
 }
 
-/// The address that stands next, if any, with its pattern as written; `None` if it cannot be read.
+/// Parses an optional address, and also returns its pattern as written. Returns `None` if it is malformed.
 fn address(rest: &mut &str, dialect: Dialect) -> Option<Option<(Address, Option<String>)>> {
     let (digits, after) = rest.split_at(rest.find(|c: char| !c.is_ascii_digit()).unwrap_or(rest.len()));
     if !digits.is_empty() {
@@ -212,7 +218,7 @@ fn address(rest: &mut &str, dialect: Dialect) -> Option<Option<(Address, Option<
     Some(Some((Address::Matching(Pattern::new(&written, dialect)?), Some(written))))
 }
 
-/// The text before the next mark that no `\` takes its meaning from.
+/// Consumes the text up to the next unescaped `mark`.
 fn up_to(rest: &mut &str, mark: char) -> Option<String> {
     let (mut text, mut chars) = (String::new(), rest.chars());
     loop {
@@ -229,7 +235,7 @@ fn up_to(rest: &mut &str, mark: char) -> Option<String> {
     Some(text)
 }
 
-/// The text of `a`, `i` and `c`: up to the end of a line that does not go on.
+/// Consumes the text of `a`, `i` or `c`, up to the first unescaped newline.
 fn added(rest: &mut &str) -> String {
     let start = rest.trim_start_matches(' ');
     let start = start.strip_prefix("\\\n").or(start.strip_prefix('\\')).unwrap_or(start);
@@ -241,7 +247,7 @@ fn added(rest: &mut &str) -> String {
     text
 }
 
-/// A replacement in which `\0` stands for `&`.
+/// Rewrites `&` as `\0` in a replacement.
 fn replacement(with: &str) -> String {
     let (mut text, mut chars) = (String::new(), with.chars());
     while let Some(c) = chars.next() {
@@ -255,7 +261,7 @@ fn replacement(with: &str) -> String {
 }
 
 #[test]
-fn commands_change_the_lines_that_they_pick() {
+fn commands_edit_the_addressed_lines() {
     let origin = Origin::new("f", 1);
     let text = Text::standing("a=1\n#b=2\nc=/x", &origin);
     for (arguments, expected) in [
@@ -271,7 +277,7 @@ fn commands_change_the_lines_that_they_pick() {
         (&["s/a/b"], None),
     ] {
         let arguments: Vec<String> = arguments.iter().map(|word| (*word).to_owned()).collect();
-        let new = Sed::new(&arguments).apply(&text, &origin).map(|(new, _)| new.plain().replace('\n', "|"));
+        let new = Sed::new(&arguments).apply(&text, &origin).ok().map(|(new, _)| new.plain().replace('\n', "|"));
         assert_eq!(new.as_deref(), expected, "{arguments:?}");
     }
 }

@@ -1,18 +1,20 @@
-//! Programs that read, change and copy files, and those that start servers with them.
+//! Programs that read, edit and copy files, and those that start servers.
 
+use faultline_shell::Status;
+
+use super::Shell;
 use super::programs::behind_options;
-use super::{Shell, Status};
 use crate::setup::machines::OVERRIDE;
-use crate::setup::pattern::{Dialect, Pattern};
+use crate::setup::pattern::{Dialect, Pattern, Skipped};
 use crate::setup::sed::Sed;
 use crate::setup::{Text, paths};
 
-/// Programs that may change a file which they are given, in ways that are not known here.
+/// Programs that may edit a file argument in ways that cannot be evaluated.
 const EDITORS: &[&str] = &[
     "vi", "vim", "nano", "ed", "ex", "gedit", "perl", "python", "python3", "crudini", "patch", "wget", "curl", "aws",
     "gsutil", "xargs", "find",
 ];
-/// How scripts begin that come with Kafka and ZooKeeper, or that only wait.
+/// Name prefixes of scripts that ship with Kafka and ZooKeeper or only wait.
 const SHIPPED: &[&str] = &["kafka-", "zookeeper-", "connect-", "zkCli", "zkEnv", "wait-for"];
 
 impl Shell<'_, '_> {
@@ -25,7 +27,7 @@ impl Shell<'_, '_> {
         if !appends {
             return self.machines.write(&self.host, &path, text, &self.origin);
         }
-        // Most files that scripts add to are none of a server, and none of the operator's.
+        // Most files that scripts append to are unrelated to the servers, so their old contents are not looked up.
         if paths::is_configuration(&path) || self.machines.has(&self.host, &path) {
             self.machines.change((&self.host, &path), &self.origin, true, |_, mut old| {
                 old.append(text);
@@ -36,7 +38,7 @@ impl Shell<'_, '_> {
         }
     }
 
-    /// The files one after the other, or what comes in where there are none.
+    /// Returns the concatenated files, or standard input if there are none.
     fn read_all(&mut self, files: &[&str], mut input: Option<Text>) -> Text {
         let mut all = Text::default();
         for file in if files.is_empty() { &["-"] } else { files } {
@@ -76,9 +78,11 @@ impl Shell<'_, '_> {
                 let mut text = self.read_all(files, input);
                 let pattern =
                     Pattern::new(pattern, dialect).filter(|_| !"ocinlAB".chars().any(has_flag) && !text.has_gap);
-                out.has_gap |= pattern.is_none();
-                let pattern = pattern?;
-                text.lines.retain(|line| pattern.is_in(&line.text) != has_flag('v'));
+                let matches = pattern.ok_or(Skipped::Unsupported).and_then(|pattern| pattern.matching_lines(&text));
+                out.has_gap |= matches.is_err();
+                let matches = matches.inspect_err(|why| why.report_limit(self.machines, &self.origin)).ok()?;
+                let mut matches = matches.into_iter();
+                text.lines.retain(|_| matches.next() != Some(has_flag('v')));
                 let is_found = !text.lines.is_empty();
                 out.append(if has_flag('q') { Text::default() } else { text });
                 return Some(is_found);
@@ -120,19 +124,18 @@ impl Shell<'_, '_> {
         let origin = self.origin.clone();
         if !sed.in_place {
             let old = self.read_all(&sed.files, input);
-            return out.append(sed.apply(&old, &origin).map_or_else(Text::unknown, |(new, _)| new));
+            let new = sed.apply(&old, &origin).inspect_err(|why| why.report_limit(self.machines, &origin));
+            return out.append(new.map_or_else(|_| Text::unknown(), |(new, _)| new));
         }
         for path in sed.files.iter().map(|path| paths::within(&self.folder, path)) {
             if paths::name(&path).starts_with('$') && sed.sets_option_of_server() {
-                self.machines.remark(
-                    &origin,
-                    format!("nothing says which file `{path}` is: what `sed` changes there is not followed"),
-                );
+                self.machines
+                    .remark(&origin, format!("the file `{path}` is unknown, so this `sed` edit is not followed"));
             } else if paths::is_configuration(&path) || self.machines.has(&self.host, &path) {
                 self.machines.change((&self.host, &path), &origin, false, |machines, old| {
-                    let new = sed.apply(&old, &origin);
+                    let new = sed.apply(&old, &origin).inspect_err(|why| why.report_limit(machines, &origin)).ok();
                     match new {
-                        None => machines.not_followed(&origin, "this command of `sed`", &path),
+                        None => machines.not_followed(&origin, "this `sed` command", &path),
                         Some((_, true)) => machines.in_vain(&origin, &path, &old),
                         Some(_) => {}
                     }
@@ -142,7 +145,7 @@ impl Shell<'_, '_> {
         }
     }
 
-    /// `tr A B` and `tr -d A` of single characters, and `cut -d: -f1`.
+    /// Evaluates `tr A B` and `tr -d A` with single characters, and `cut -d: -f1`.
     fn cut(&self, program: &str, arguments: &[String], text: &Text) -> Option<Text> {
         let (plain, all) = (Some(text.plain()).filter(|it| !text.has_gap && !it.contains('$'))?, arguments.concat());
         let new = if program == "tr" {
@@ -160,7 +163,7 @@ impl Shell<'_, '_> {
         Some(Text::written(&new, &self.origin))
     }
 
-    /// The machine and the path that `user@host:path` means, or a path by itself.
+    /// Resolves `user@host:path`, or a local path, into a host and a path.
     fn place(&self, word: &str) -> (String, String) {
         match word.split_once(':').filter(|(login, _)| !login.contains('/')) {
             Some((login, path)) => (login.rsplit('@').next().unwrap_or_default().to_owned(), paths::within("~", path)),
@@ -187,11 +190,12 @@ impl Shell<'_, '_> {
         }
     }
 
-    /// `kafka-server-start.sh FILE --override NAME=VALUE ...`
+    /// Records the server that `kafka-server-start.sh FILE --override NAME=VALUE ...` starts.
     fn start(&mut self, path: &str, arguments: &[String]) {
         let mut text = self.read(path);
         if text.has_gap {
-            let text = format!("`{}` is not here, and neither is the server that starts with it", paths::name(path));
+            let text =
+                format!("`{}` was not found, so the server that starts with it is not imported", paths::name(path));
             return self.machines.remark(&self.origin, text);
         }
         for pair in arguments.windows(2).filter(|pair| pair[0] == "--override") {
