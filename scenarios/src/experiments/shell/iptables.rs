@@ -130,7 +130,7 @@ fn change(
         match place.map(|(index, _)| index) {
             Some(index) => drop(filter.rules.remove(index)),
             None => {
-                shell.warn(format!("the script added no rule {number} to {chain}, so this deletes an unrelated rule"))
+                shell.warn(format!("the script added no rule {number} to {chain}, so this deletes an unrelated rule"));
             }
         }
         return Ok(());

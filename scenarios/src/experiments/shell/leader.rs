@@ -5,8 +5,8 @@ use models::time::Span;
 
 use crate::experiments::step::Hit;
 
-/// Separates a role from the time of its lookup. Lookups at different times may find different processes, so that stopping
-/// the leader twice is two faults, and starting one of them again ends only that fault.
+/// Separates a role from the time of its lookup. Lookups at different times may find different processes, so that
+/// stopping the leader twice is two faults, and starting one of them again ends only that fault.
 const MARK: char = '~';
 /// Prefix of the lookup time in a command. It forms a last pipeline stage, which command handlers ignore.
 const STAGE: &str = " | ~";

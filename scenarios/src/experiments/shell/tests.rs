@@ -680,3 +680,12 @@ fn copying_the_output_of_a_command_does_not_run_it_again() {
     let found = script("ID=$(docker restart kafka1)\nsleep 60\nCOPY=$ID\nALL+=(\"$ID\")\n");
     assert_eq!(found.hits.len(), 1, "{found:?}");
 }
+
+#[test]
+fn an_applied_object_needs_no_duration() {
+    let text = "kubectl apply -f - <<END\napiVersion: chaos-mesh.org/v1alpha1\nkind: NetworkChaos\n\
+                metadata: {name: slow}\nspec: {action: delay, mode: all, selector: {labelSelectors: {app: kafka}}, \
+                delay: {latency: 100ms}}\nEND\nsleep 5\nkubectl delete networkchaos slow\n";
+    let found = script(text);
+    assert_eq!((found.hits.len(), said(&found, 1)), (1, String::new()), "{found:?}");
+}

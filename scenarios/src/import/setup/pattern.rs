@@ -99,7 +99,7 @@ fn substitute(with: &str, captures: &Captures<'_, str>) -> String {
     while let Some(c) = chars.next().filter(|_| text.len() <= MAX_LENGTH) {
         match (c, if c == '\\' { chars.next() } else { None }) {
             (_, Some(digit @ '0'..='9')) => {
-                text.extend(captures.get(digit as usize - '0' as usize).map(|it| it.as_str()))
+                text.extend(captures.get(digit as usize - '0' as usize).map(|it| it.as_str()));
             }
             (_, Some('n')) => text.push('\n'),
             (_, Some('t')) => text.push('\t'),
